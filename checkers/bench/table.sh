@@ -11,4 +11,4 @@ cd "$(dirname "$0")/.."
 (cd .. && mvn -q -B -o -Dquick -pl checkers -am test-compile)
 (cd .. && mvn -q -B -o -Dquick -pl checkers dependency:build-classpath -Dmdep.outputFile="$directory/classpath" -Dmdep.includeScope=test)
 exec java ${JAVA_OPTIONS:-} -cp "target/test-classes:target/classes:$(cat "$directory/classpath")" \
-    io.schism.checkers.linear.SpeedTable "$directory" "$@"
+    io.schism.checkers.linear.LinearizabilityBenchmark "$directory" "$@"

@@ -1,8 +1,8 @@
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -20,8 +20,8 @@ public record Stutter(Node node, SharedProcesses processes) implements Fault {
         @Override
         public List<FaultFamily> families() {
             List<FaultVariant> variants = FaultVariant.of("Pauses %s five times for 200 ms.")
-                    .provedBy("the process state")
-                    .momentary()
+                    .verifiedBy("the process state")
+                    .instantaneous()
                     .forEach(List.of(Target.ONE, Target.LEADER),
                             (planned, nodes, controls, random) -> new Stutter(nodes.get(0), controls.processes()));
             return List.of(new FaultFamily("stutter", "Pauses a node repeatedly.", variants));
@@ -39,7 +39,7 @@ public record Stutter(Node node, SharedProcesses processes) implements Fault {
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         int observedPauses = 0;
         for (int i = 0; i < 5; i++) {
             try (SharedProcesses.Hold paused = processes.pause(node)) {
@@ -48,7 +48,7 @@ public record Stutter(Node node, SharedProcesses processes) implements Fault {
             }
             Polling.sleep(Duration.ofMillis(50));
         }
-        Proof proof = new Proof(observedPauses > 0, node + " was paused " + observedPauses + " of 5 times", Map.of());
-        return Healing.of(() -> proof, () -> {}); // the node has already resumed, so there is nothing to heal
+        Verification verification = new Verification(observedPauses > 0, node + " was paused " + observedPauses + " of 5 times", Map.of());
+        return ActiveFault.of(() -> verification, () -> {}); // the node has already resumed, so there is nothing to heal
     }
 }

@@ -3,43 +3,43 @@ package io.schism.checkers;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks how much of a {@link Budget} a running check has used, and throws {@link SpentException} when a limit is
+ * Tracks how much of a {@link Budget} a running check has used, and throws {@link BudgetExceededException} when a limit is
  * exceeded. The threads of one check may share a meter.
  */
 public final class BudgetMeter {
-    private static final int WORK_BETWEEN_LOOKS = 1 << 16;
+    private static final int WORK_PER_DEADLINE_CHECK = 1 << 16;
 
     private final long deadline;
-    private final String timeSpent;
+    private final String timeoutMessage;
     private final long allowedBytes;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong steps;
     /** Deliberately not atomic: a lost update only delays the next deadline check. */
     private int work;
 
-    private BudgetMeter(long deadline, String timeSpent, long allowedBytes, long allowedSteps) {
+    private BudgetMeter(long deadline, String timeoutMessage, long allowedBytes, long allowedSteps) {
         this.deadline = deadline;
-        this.timeSpent = timeSpent;
+        this.timeoutMessage = timeoutMessage;
         this.allowedBytes = allowedBytes;
         this.steps = new AtomicLong(allowedSteps);
     }
 
     /** Creates a meter whose time limit starts now. */
     public static BudgetMeter start(Budget budget) {
-        String spent =
+        String message =
                 "the check exceeded its time limit of " + budget.time().toMillis() + " ms; increase the time budget";
         long now = System.nanoTime();
         long nanos = budget.time().toSeconds() > Long.MAX_VALUE / 2_000_000_000L
                 ? Long.MAX_VALUE / 2
                 : budget.time().toNanos();
-        return new BudgetMeter(now + nanos, spent, budget.bytes(), Long.MAX_VALUE);
+        return new BudgetMeter(now + nanos, message, budget.bytes(), Long.MAX_VALUE);
     }
 
     /** Returns a new meter with the same memory limit and the given fraction of the remaining time. */
-    public BudgetMeter share(double part) {
+    public BudgetMeter share(double fraction) {
         long now = System.nanoTime();
-        long left = Math.max(0, deadline - now);
-        return new BudgetMeter(now + (long) (left * part), timeSpent, allowedBytes, Long.MAX_VALUE);
+        long remaining = Math.max(0, deadline - now);
+        return new BudgetMeter(now + (long) (remaining * fraction), timeoutMessage, allowedBytes, Long.MAX_VALUE);
     }
 
     /**
@@ -47,30 +47,30 @@ public final class BudgetMeter {
      * limit, a step limit is deterministic.
      */
     public BudgetMeter withSteps(long allowedSteps) {
-        return new BudgetMeter(deadline, timeSpent, allowedBytes, allowedSteps);
+        return new BudgetMeter(deadline, timeoutMessage, allowedBytes, allowedSteps);
     }
 
     /**
      * Counts one step and checks the deadline.
      *
-     * @throws SpentException if the step limit or the deadline is exceeded, or the thread is interrupted
+     * @throws BudgetExceededException if the step limit or the deadline is exceeded, or the thread is interrupted
      */
     public void checkTime() {
         if (steps.decrementAndGet() < 0) {
-            throw new SpentException("the check exceeded its step limit");
+            throw new BudgetExceededException("the check exceeded its step limit");
         }
         if (System.nanoTime() - deadline > 0) {
-            throw new SpentException(timeSpent);
+            throw new BudgetExceededException(timeoutMessage);
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new SpentException("the check was interrupted");
+            throw new BudgetExceededException("the check was interrupted");
         }
     }
 
     /** Records units of work and calls {@link #checkTime} periodically. Cheap enough for inner loops. */
     public void work(int amount) {
         work += amount;
-        if (work >= WORK_BETWEEN_LOOKS) {
+        if (work >= WORK_PER_DEADLINE_CHECK) {
             work = 0;
             checkTime();
         }
@@ -79,20 +79,20 @@ public final class BudgetMeter {
     /**
      * Records an allocation in bytes, or a release if the amount is negative.
      *
-     * @throws SpentException if the allocation exceeds the memory limit
+     * @throws BudgetExceededException if the allocation exceeds the memory limit
      */
-    public void occupy(long more) {
-        if (bytes.addAndGet(more) > allowedBytes && more > 0) {
-            throw new SpentException("the check exceeded its memory limit of " + Amounts.count(allowedBytes, "byte")
-                    + "; use a larger heap or a shorter history");
+    public void allocate(long delta) {
+        if (bytes.addAndGet(delta) > allowedBytes && delta > 0) {
+            throw new BudgetExceededException("the check exceeded its memory limit of "
+                    + Formats.count(allowedBytes, "byte") + "; use a larger heap or a shorter history");
         }
     }
 
     /** Thrown when a check exhausts its budget, which makes the verdict unknown. The message names the limit. */
-    public static final class SpentException extends RuntimeException {
+    public static final class BudgetExceededException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        public SpentException(String message) {
+        public BudgetExceededException(String message) {
             super(message, null, false, false);
         }
     }

@@ -26,7 +26,7 @@ public record CheckResult(
         List<Evidence> evidence,
         List<CheckResult> parts) {
     /** The key in {@link #details} of the time at which the history's first violation completed, in nanoseconds. */
-    public static final String FIRST = "firstViolationNanos";
+    public static final String FIRST_VIOLATION_NANOS = "firstViolationNanos";
 
     public CheckResult {
         Objects.requireNonNull(checker, "checker");
@@ -61,14 +61,14 @@ public record CheckResult(
 
     /**
      * Returns the time at which the first violation completed, in nanoseconds on the history's clock. Uses
-     * {@link #FIRST} if the checker reports it, and otherwise the earliest evidence. Empty if there is no violation or
+     * {@link #FIRST_VIOLATION_NANOS} if the checker reports it, and otherwise the earliest evidence. Empty if there is no violation or
      * the operations have no timestamps.
      */
-    public OptionalLong contradictedAt() {
-        LongStream own = details.get(FIRST) instanceof Long first
+    public OptionalLong firstViolationTime() {
+        LongStream own = details.get(FIRST_VIOLATION_NANOS) instanceof Long first
                 ? LongStream.of(first)
                 : evidence.stream().flatMapToLong(each -> each.completedAt().stream());
-        LongStream others = parts.stream().flatMapToLong(part -> part.contradictedAt().stream());
+        LongStream others = parts.stream().flatMapToLong(part -> part.firstViolationTime().stream());
         return LongStream.concat(own, others).min();
     }
 

@@ -15,6 +15,6 @@ public final class OperationLabel {
         return operation.f()
                 + (operation.key() == null ? "" : " of key " + Literal.of(operation.key()))
                 + " " + operation.origin()
-                + (operation.time() < 0 ? "" : " at " + Amounts.moment(operation.time()));
+                + (operation.time() < 0 ? "" : " at " + Formats.timestamp(operation.time()));
     }
 }

@@ -20,7 +20,7 @@ public enum Verdict {
     }
 
     /** Returns the id used in files and on the command line: {@code valid}, {@code unknown} or {@code invalid}. */
-    public String word() {
+    public String id() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -56,13 +56,13 @@ class CheckerLimitsTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void saysWhatThePageSays(Row row) {
+    void returnsDocumentedVerdict(Row row) {
         Checker checker = CHECKERS.get(row.checker());
         assertThat(checker).as(row.checker()).isNotNull();
 
         CheckResult result = checker.check(Lines.history(lines(row.history())), Budget.ofDefaults());
 
-        assertThat(result.verdict().word()).as(result.reason()).isEqualTo(row.verdict());
+        assertThat(result.verdict().id()).as(result.reason()).isEqualTo(row.verdict());
     }
 
     private static String code(String cell) {
@@ -87,15 +87,15 @@ class CheckerLimitsTest {
         }
         String[] halves = call.split(" -> ");
         String process = call.substring(0, call.indexOf(' '));
-        String[] said = halves[0].substring(process.length() + 1).split(" ", 2);
-        String argument = said.length > 1 ? " " + said[1] : "";
+        String[] request = halves[0].substring(process.length() + 1).split(" ", 2);
+        String argument = request.length > 1 ? " " + request[1] : "";
         String key = argument.startsWith(" [") && argument.contains("] ") && !argument.startsWith(" [[")
                 ? argument.substring(0, argument.indexOf("] ") + 1)
                 : "";
-        String answer = halves.length > 1 ? halves[1] : argument.strip();
-        String type = answer.equals("?") ? "info" : answer.equals("no") ? "fail" : "ok";
-        String result = type.equals("ok") ? (halves.length > 1 ? key : "") + " " + answer : argument;
-        return process + " invoke " + said[0] + argument + "\n" + process + " " + type + " " + said[0] + result;
+        String response = halves.length > 1 ? halves[1] : argument.strip();
+        String type = response.equals("?") ? "info" : response.equals("no") ? "fail" : "ok";
+        String result = type.equals("ok") ? (halves.length > 1 ? key : "") + " " + response : argument;
+        return process + " invoke " + request[0] + argument + "\n" + process + " " + type + " " + request[0] + result;
     }
 
     private static Map<String, Checker> checkers() {
@@ -122,7 +122,7 @@ class CheckerLimitsTest {
                 new Monotonic(Monotonic.Scope.REALTIME),
                 new LongFork(),
                 Liveness.asGuarantee(),
-                Availability.ofWhole(),
+                Availability.ofCluster(),
                 new Statistics());
         others.forEach(checker -> checkers.put(checker.name(), checker));
         return checkers;

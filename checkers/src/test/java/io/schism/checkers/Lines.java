@@ -42,16 +42,16 @@ public final class Lines {
             time = ",\"time\":" + Long.parseLong(rest.substring(at + 2)) * 1_000_000;
             rest = rest.substring(0, at);
         }
-        String[] words = rest.split(" +", 4);
-        String value = words.length > 3 ? words[3].strip() : "null";
+        String[] fields = rest.split(" +", 4);
+        String value = fields.length > 3 ? fields[3].strip() : "null";
         String key = "";
         if (value.startsWith("[") && value.contains("] ")) {
             int end = value.indexOf("] ");
             key = ",\"key\":\"" + value.substring(1, end) + "\"";
             value = value.substring(end + 2);
         }
-        String process = words[0].equals("nemesis") ? "\"nemesis\"" : words[0];
-        return "{\"process\":" + process + ",\"type\":\"" + words[1] + "\",\"f\":\"" + words[2] + "\"" + key
+        String process = fields[0].equals("nemesis") ? "\"nemesis\"" : fields[0];
+        return "{\"process\":" + process + ",\"type\":\"" + fields[1] + "\",\"f\":\"" + fields[2] + "\"" + key
                 + ",\"value\":" + value + time + "}";
     }
 }

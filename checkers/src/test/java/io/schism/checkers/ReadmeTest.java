@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the example in this module's README. */
 class ReadmeTest {
-    private static final Pattern PROMISE = Pattern.compile("This prints `([^`]+)`");
+    private static final Pattern DOCUMENTED_OUTPUT = Pattern.compile("This prints `([^`]+)`");
 
     @TempDir
     Path directory;
@@ -39,17 +39,17 @@ class ReadmeTest {
 
     @Test
     @Timeout(60)
-    void theExampleCompilesAndPrintsWhatItIsSaidTo() throws IOException, InterruptedException {
+    void exampleCompilesAndPrintsDocumentedOutput() throws IOException, InterruptedException {
         String readme = readme();
         Path source = Files.writeString(directory.resolve("Example.java"), block(readme, "java"));
         Path history = Files.writeString(directory.resolve("history.jsonl"), block(readme, "json"));
         String classPath = System.getProperty("java.class.path");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        ByteArrayOutputStream complaints = new ByteArrayOutputStream();
+        ByteArrayOutputStream diagnostics = new ByteArrayOutputStream();
 
-        int compiled = compiler.run(
-                null, complaints, complaints, "-cp", classPath, "-d", directory.toString(), source.toString());
-        assertThat(compiled).as(complaints.toString(StandardCharsets.UTF_8)).isZero();
+        int exitCode = compiler.run(
+                null, diagnostics, diagnostics, "-cp", classPath, "-d", directory.toString(), source.toString());
+        assertThat(exitCode).as(diagnostics.toString(StandardCharsets.UTF_8)).isZero();
 
         Process process = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -59,19 +59,19 @@ class ReadmeTest {
                         history.toString()))
                 .redirectErrorStream(true)
                 .start();
-        String printed;
+        String output;
         try (InputStream out = process.getInputStream()) {
-            printed = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+            output = new String(out.readAllBytes(), StandardCharsets.UTF_8);
         }
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
 
-        Matcher promise = PROMISE.matcher(readme);
-        assertThat(promise.find()).isTrue();
-        assertThat(printed).startsWith(promise.group(1));
+        Matcher documentedOutput = DOCUMENTED_OUTPUT.matcher(readme);
+        assertThat(documentedOutput.find()).isTrue();
+        assertThat(output).startsWith(documentedOutput.group(1));
     }
 
     @Test
-    void namesEveryCheckerThereIs() throws IOException {
+    void listsEveryChecker() throws IOException {
         String readme = readme();
 
         assertThat(CheckerCatalog.names())

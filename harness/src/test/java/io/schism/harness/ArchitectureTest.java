@@ -27,30 +27,30 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @EnumSource
-    void isKept(Rule rule) {
+    void holds(Rule rule) {
         rule.rule.get().check(CLASSES);
     }
 
     private enum Rule {
-        CHECKERS_KNOW_NOBODY(() -> noClasses()
+        CHECKERS_DEPEND_ON_NO_OTHER_MODULE(() -> noClasses()
                 .that()
                 .resideInAPackage("io.schism.checkers..")
                 .should()
                 .dependOnClassesThat(
                         resideInAPackage("io.schism..").and(not(resideInAPackage("io.schism.checkers.."))))),
-        NEMESIS_KNOWS_NOBODY(() -> noClasses()
+        NEMESIS_DEPENDS_ON_NO_OTHER_MODULE(() -> noClasses()
                 .that()
                 .resideInAPackage("io.schism.nemesis..")
                 .should()
                 .dependOnClassesThat(
                         resideInAPackage("io.schism..").and(not(resideInAPackage("io.schism.nemesis.."))))),
-        RESULTS_DO_NOT_KNOW_WORKLOADS(() -> noClasses()
+        RESULTS_DO_NOT_DEPEND_ON_WORKLOADS(() -> noClasses()
                 .that()
                 .resideInAPackage("io.schism.results..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.schism.workloads..", "io.schism.harness..")),
-        WORKLOADS_KNOW_NEITHER_RESULTS_NOR_NEMESIS(() -> noClasses()
+        WORKLOADS_DO_NOT_DEPEND_ON_RESULTS_OR_NEMESIS(() -> noClasses()
                 .that()
                 .resideInAPackage("io.schism.workloads..")
                 .should()
@@ -68,7 +68,7 @@ class ArchitectureTest {
                         "io.etcd..",
                         "io.grpc..",
                         "picocli..")),
-        ONLY_MAIN_ENDS_THE_PROGRAM(() -> noClasses()
+        ONLY_MAIN_EXITS(() -> noClasses()
                 .that(not(named("io.schism.harness.commands.Main")))
                 .should()
                 .callMethod(System.class, "exit", int.class)),
@@ -79,7 +79,7 @@ class ArchitectureTest {
                 .accessField(System.class, "out")
                 .orShould()
                 .accessField(System.class, "err")),
-        NOBODY_KNOWS_THE_COMMAND_LINE(() -> noClasses()
+        NOTHING_DEPENDS_ON_THE_COMMAND_LINE(() -> noClasses()
                 .that()
                 .resideOutsideOfPackage("io.schism.harness.commands..")
                 .should()
@@ -91,7 +91,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideOutsideOfPackages("io.schism.harness.simulation..", "java..", "org.jspecify..")),
-        IMPORTS_GO_DOWN(ArchitectureTest::downwards),
+        HARNESS_PACKAGES_ARE_LAYERED(ArchitectureTest::layering),
         PACKAGES_HAVE_NO_CYCLES(
                 () -> slices().matching("io.schism.(*).(**)").should().beFreeOfCycles()),
         NOTHING_IS_NAMED_AFTER_ITS_SHAPE(() -> noClasses()
@@ -106,8 +106,8 @@ class ArchitectureTest {
     }
 
     /** Each harness package may depend only on the packages that follow it in this list. */
-    private static ArchRule downwards() {
-        List<String> rooms = Stream.of("commands", "lessons", "timeouts", "nights", "custom", "bench", "run", "bugs")
+    private static ArchRule layering() {
+        List<String> rooms = Stream.of("commands", "lessons", "tuning", "campaign", "custom", "bench", "run", "bugs")
                 .map(room -> "io.schism.harness." + room + "..")
                 .toList();
         List<ArchRule> rules = new ArrayList<>();

@@ -19,12 +19,12 @@ public interface Fault {
      *
      * @return JSON-compatible values by name
      */
-    default Map<String, Object> before() {
+    default Map<String, Object> stateBefore() {
         return Map.of();
     }
 
     /** Returns extra time to add to the injection timeout, for faults that block, for example on a cluster restart. */
-    default Duration waits() {
+    default Duration extraTimeout() {
         return Duration.ZERO;
     }
 
@@ -34,5 +34,5 @@ public interface Fault {
      * @return the handle that verifies and heals it
      * @throws FaultException if the injection failed; any partial effect has been rolled back
      */
-    Healing inject();
+    ActiveFault inject();
 }

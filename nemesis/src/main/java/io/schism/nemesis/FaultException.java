@@ -15,12 +15,12 @@ public class FaultException extends RuntimeException {
      * suppressed; the caller then throws {@code failure}. The interrupt flag, which may have caused the failure, is
      * cleared during the rollback and restored afterwards.
      */
-    public static void undo(RuntimeException failure, Runnable undoing) {
+    public static void rollBack(RuntimeException failure, Runnable rollback) {
         boolean interrupted = Thread.interrupted();
         try {
-            undoing.run();
-        } catch (RuntimeException still) {
-            failure.addSuppressed(still);
+            rollback.run();
+        } catch (RuntimeException rollbackFailure) {
+            failure.addSuppressed(rollbackFailure);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -11,15 +11,15 @@ import java.util.Set;
  * @param targets the targeted nodes, sorted by name, for the fault log
  * @param down the targets that are out of service
  * @param cut the links that drop all traffic
- * @param doubtful the targets whose data is lost or corrupted until the fault is healed; limited to a minority at a
+ * @param dataAtRisk the targets whose data is lost or corrupted until the fault is healed; limited to a minority at a
  *     time, because no system guarantees anything beyond that
  */
-public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node> doubtful) {
+public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node> dataAtRisk) {
     public Impact {
         targets = targets.stream().sorted().toList();
         down = Set.copyOf(down);
         cut = Set.copyOf(cut);
-        doubtful = Set.copyOf(doubtful);
+        dataAtRisk = Set.copyOf(dataAtRisk);
     }
 
     /** Returns the impact of a fault that takes the nodes out of service. */
@@ -38,7 +38,7 @@ public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node
     }
 
     /** Returns the impact of a fault that takes the nodes out of service and loses or corrupts their data. */
-    public static Impact doubtful(List<Node> nodes) {
+    public static Impact dataAtRisk(List<Node> nodes) {
         return new Impact(nodes, Set.copyOf(nodes), Set.of(), Set.copyOf(nodes));
     }
 }

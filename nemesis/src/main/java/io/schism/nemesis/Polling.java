@@ -15,15 +15,15 @@ public final class Polling {
      * @return the first value that satisfies the condition, or the last value after a timeout or an interrupt; the
      *     interrupt flag stays set
      */
-    public static <T> T until(Predicate<T> wanted, Supplier<T> look, Duration period, Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
+    public static <T> T until(Predicate<T> condition, Supplier<T> poll, Duration period, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            T seen = look.get();
-            if (wanted.test(seen) || System.nanoTime() > deadline) {
-                return seen;
+            T value = poll.get();
+            if (condition.test(value) || System.nanoTime() > deadline) {
+                return value;
             }
             if (!sleep(period)) {
-                return seen;
+                return value;
             }
         }
     }

@@ -14,8 +14,8 @@ public final class Uninterrupted {
      * Runs the rollback, waits for it uninterruptibly and rethrows its exception. The rollback must not need locks that
      * the caller holds.
      */
-    public static void run(Runnable undoing) {
-        FutureTask<Boolean> task = new FutureTask<>(undoing, true);
+    public static void run(Runnable rollback) {
+        FutureTask<Boolean> task = new FutureTask<>(rollback, true);
         start(task);
         boolean interrupted = false;
         try {

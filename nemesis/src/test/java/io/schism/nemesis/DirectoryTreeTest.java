@@ -10,13 +10,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryTreeTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void removesLinksButNotTheirTargets() throws IOException {
-        Path other = Files.createDirectory(folder.resolve("other"));
+        Path other = Files.createDirectory(directory.resolve("other"));
         Path kept = Files.writeString(other.resolve("kept"), "kept");
-        Path tree = Files.createDirectory(folder.resolve("tree"));
+        Path tree = Files.createDirectory(directory.resolve("tree"));
         Files.createDirectories(tree.resolve("a/b"));
         Files.writeString(tree.resolve("a/b/file"), "gone");
         Files.createSymbolicLink(tree.resolve("a/link"), other);
@@ -29,8 +29,8 @@ class DirectoryTreeTest {
 
     @Test
     void acceptsAMissingDirectory() throws IOException {
-        DirectoryTree.remove(folder.resolve("never"));
+        DirectoryTree.remove(directory.resolve("never"));
 
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
     }
 }

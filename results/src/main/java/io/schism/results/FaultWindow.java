@@ -84,7 +84,7 @@ public record FaultWindow(
     }
 
     /** Returns whether a measurement verified the fault. An unverified fault does not count. */
-    public boolean proven() {
+    public boolean verified() {
         return Boolean.TRUE.equals(happened);
     }
 }

@@ -99,7 +99,7 @@ public record RunInfo(
      * Returns whether each client is pinned to one node, so that responses can be attributed to nodes. jetcd clients
      * are not: they use all members round-robin.
      */
-    public boolean knowsNodes() {
+    public boolean hasPinnedClients() {
         return concurrency > 0
                 && !nodes.isEmpty()
                 && !(configuration.get("set") instanceof Map<?, ?> set
@@ -108,7 +108,7 @@ public record RunInfo(
 
     /** Returns the node that a process is pinned to, or an empty string if unknown. */
     public String nodeOf(int process) {
-        if (process < 0 || !knowsNodes()) {
+        if (process < 0 || !hasPinnedClients()) {
             return "";
         }
         return nodes.get(process % concurrency % nodes.size());

@@ -28,7 +28,7 @@ final class SampleHistory {
 
     /** Generates a history with approximately this many calls. */
     static History of(int calls, long seed, boolean stale) {
-        return new SampleHistory(seed).make(calls, stale);
+        return new SampleHistory(seed).generate(calls, stale);
     }
 
     /** A generated call. */
@@ -56,11 +56,11 @@ final class SampleHistory {
         }
     }
 
-    private History make(int calls, boolean stale) {
+    private History generate(int calls, boolean stale) {
         for (int client = 0; client < CLIENTS; client++) {
             issue(client, END * CLIENTS / Math.max(1, calls));
         }
-        takeEffect(stale);
+        applyInOrder(stale);
         return record();
     }
 
@@ -70,19 +70,19 @@ final class SampleHistory {
             long latency = latency(client, now);
             String f = List.of("read", "read", "write", "cas").get(random.nextInt(4));
             boolean late = latency > 800_000_000L;
-            long shown = Math.min(latency, 1_000_000_000L);
+            long observedLatency = Math.min(latency, 1_000_000_000L);
             Type outcome = !late ? Type.OK : f.equals("read") ? Type.FAIL : Type.INFO;
             Object value = f.equals("write")
                     ? (Object) (long) random.nextInt(5)
                     : f.equals("cas") ? List.of((long) random.nextInt(5), (long) random.nextInt(5)) : null;
             long effect = now + 1 + (long) (latency * (0.2 + 0.6 * random.nextDouble()));
-            drafts.add(new Draft(client, now, effect, now + shown, f, random.nextInt(20), value, outcome));
-            now += Math.max(shown + 1000, (long) (pace * (0.7 + 0.6 * random.nextDouble())));
+            drafts.add(new Draft(client, now, effect, now + observedLatency, f, random.nextInt(20), value, outcome));
+            now += Math.max(observedLatency + 1000, (long) (pace * (0.7 + 0.6 * random.nextDouble())));
         }
     }
 
     private long latency(int client, long now) {
-        boolean hurt = SampleRuns.faults().stream().anyMatch(fault -> {
+        boolean affected = SampleRuns.faults().stream().anyMatch(fault -> {
             Long begun = fault.begun();
             Long healed = fault.healed();
             return begun != null
@@ -90,10 +90,10 @@ final class SampleHistory {
                     && now < (healed == null ? END : healed)
                     && (fault.id() + client) % 3 == 0;
         });
-        return (long) (400_000 * Math.exp(random.nextGaussian() * 0.7) * (hurt ? 500 : 1)) + 50_000;
+        return (long) (400_000 * Math.exp(random.nextGaussian() * 0.7) * (affected ? 500 : 1)) + 50_000;
     }
 
-    private void takeEffect(boolean stale) {
+    private void applyInOrder(boolean stale) {
         drafts.sort(Comparator.comparingLong(draft -> draft.effect));
         Map<Long, Long> registers = new HashMap<>();
         Map<Long, Long> before = new HashMap<>();

@@ -72,7 +72,14 @@ public final class SampleRuns {
     }
 
     private static FaultWindow fault(
-            long id, String family, String name, long from, long to, boolean proven, String evidence, String problem) {
+            long id,
+            String family,
+            String name,
+            long from,
+            long to,
+            boolean verified,
+            String evidence,
+            String problem) {
         return new FaultWindow(
                 id,
                 family,
@@ -82,7 +89,7 @@ public final class SampleRuns {
                 from * SECOND,
                 from * SECOND + 3_000_000,
                 to < 0 ? null : (Long) (to * SECOND),
-                proven,
+                verified,
                 evidence,
                 problem,
                 3.2,

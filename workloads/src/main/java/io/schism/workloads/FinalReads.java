@@ -1,9 +1,9 @@
 package io.schism.workloads;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads every used key from every node after all faults are healed. Without these reads, data loss in a retired key
- * would go unnoticed. If there are too many keys, each is read from fewer nodes ({@link #MOST}).
+ * would go unnoticed. If there are too many keys, each is read from fewer nodes ({@link #MAX_READS}).
  *
  * <p>As a checker, this class only reports coverage; other checkers verify the values. Its verdict is always valid, and
  * its reason names any keys that were not read. Immutable.
@@ -34,11 +34,11 @@ public final class FinalReads implements Checker {
      * second and five Ratis nodes served 157 (measured 2026-11-28), so this many take 8 s and 25 s. The harness ends
      * the final phase after 30 s.
      */
-    public static final int MOST = 4_000;
+    public static final int MAX_READS = 4_000;
 
-    private static final int TRIES = 5;
-    private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final int NAMED = 10;
+    private static final int MAX_ATTEMPTS = 5;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final int MAX_REPORTED_KEYS = 10;
 
     private final Function<Operation, ? extends Collection<?>> keys;
     private final Function<Operation, Boolean> reads;
@@ -62,41 +62,41 @@ public final class FinalReads implements Checker {
     }
 
     /** Returns the keys of all invocations, in order of first use. */
-    public Set<Object> used(History history) {
-        Set<Object> used = new LinkedHashSet<>();
+    public Set<Object> usedKeys(History history) {
+        Set<Object> usedKeys = new LinkedHashSet<>();
         for (Operation operation : history.operations()) {
             if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
-                used.addAll(keys.apply(operation));
+                usedKeys.addAll(keys.apply(operation));
             }
         }
-        return used;
+        return usedKeys;
     }
 
     /**
      * Returns the generator of the final reads.
      *
      * @param main the history of the main phase
-     * @param together the maximum number of keys per request
+     * @param batchSize the maximum number of keys per request
      * @param request builds the read for a batch of keys
      */
     public Generator generator(
-            WorkloadOptions options, History main, int together, Function<List<Object>, Task> request) {
-        List<Object> used = new ArrayList<>(used(main));
+            WorkloadOptions options, History main, int batchSize, Function<List<Object>, Task> request) {
+        List<Object> usedKeys = new ArrayList<>(usedKeys(main));
         List<Task> tasks = new ArrayList<>();
-        for (int from = 0; from < used.size(); from += together) {
-            tasks.add(request.apply(used.subList(from, Math.min(used.size(), from + together))));
+        for (int from = 0; from < usedKeys.size(); from += batchSize) {
+            tasks.add(request.apply(usedKeys.subList(from, Math.min(usedKeys.size(), from + batchSize))));
         }
-        return everywhere(tasks, options.nodes());
+        return onEveryNode(tasks, options.nodes());
     }
 
     /** Runs each task on every node. Retries are delayed, so that a brief election does not use up all attempts. */
-    public static Generator everywhere(List<Task> tasks, int nodes) {
-        return Generators.onEveryNode(tasks, nodes, MOST, TRIES, PAUSE);
+    public static Generator onEveryNode(List<Task> tasks, int nodes) {
+        return Generators.onEveryNode(tasks, nodes, MAX_READS, MAX_ATTEMPTS, RETRY_DELAY);
     }
 
     /** Runs each task once, on any node. Failures are retried on the same node after a delay. */
-    public static Generator somewhere(List<Task> tasks, int nodes) {
-        return Generators.onEveryNode(tasks, nodes, tasks.size(), TRIES, PAUSE);
+    public static Generator onAnyNode(List<Task> tasks, int nodes) {
+        return Generators.onEveryNode(tasks, nodes, tasks.size(), MAX_ATTEMPTS, RETRY_DELAY);
     }
 
     @Override
@@ -106,15 +106,15 @@ public final class FinalReads implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Set<Object> unread = used(history);
-        long used = unread.size();
-        if (used == 0) {
+        Set<Object> unread = usedKeys(history);
+        long usedKeys = unread.size();
+        if (usedKeys == 0) {
             return CheckResult.valid(name(), "no keys were used, so there were no final reads");
         }
         long read = 0;
-        for (int position = quiet(history); position < history.size(); position++) {
-            int completion = history.pairOf(position);
-            if (history.get(position).type() == Operation.Type.INVOKE
+        for (int index = finalPhaseStart(history); index < history.size(); index++) {
+            int completion = history.pairOf(index);
+            if (history.get(index).type() == Operation.Type.INVOKE
                     && completion != History.NONE
                     && history.get(completion).type() == Operation.Type.OK) {
                 Collection<?> seen = keys.apply(history.get(completion));
@@ -123,28 +123,29 @@ public final class FinalReads implements Checker {
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("keys", used);
+        details.put("keys", usedKeys);
         details.put("unread", (long) unread.size());
         details.put("reads", read);
-        details.put("unreadKeys", unread.stream().limit(NAMED).toList());
+        details.put("unreadKeys", unread.stream().limit(MAX_REPORTED_KEYS).toList());
         String reason = unread.isEmpty()
-                ? "the final phase read all keys (" + Amounts.count(used, "key") + ", " + Amounts.count(read, "read")
-                        + ")"
-                : "the final phase did not read " + Amounts.count(unread.size()) + " of " + Amounts.count(used, "key")
-                        + " (for example, " + unread.iterator().next() + "), so data loss there would go undetected";
+                ? "the final phase read all keys (" + Formats.count(usedKeys, "key") + ", "
+                        + Formats.count(read, "read") + ")"
+                : "the final phase did not read " + Formats.count(unread.size()) + " of "
+                        + Formats.count(usedKeys, "key") + " (for example, "
+                        + unread.iterator().next() + "), so data loss there would go undetected";
         return CheckResult.of(name(), Verdict.VALID, reason, details);
     }
 
     /** Returns the index after the last operation that is not a client read. The state is constant from there on. */
-    private int quiet(History history) {
-        int position = history.size();
-        while (position > 0) {
-            Operation before = history.get(position - 1);
+    private int finalPhaseStart(History history) {
+        int index = history.size();
+        while (index > 0) {
+            Operation before = history.get(index - 1);
             if (!before.ofClient() || !reads.apply(before)) {
-                return position;
+                return index;
             }
-            position--;
+            index--;
         }
-        return position;
+        return index;
     }
 }

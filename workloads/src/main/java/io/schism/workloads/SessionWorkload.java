@@ -4,7 +4,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.util.List;
 
 /** A workload in which each client uses one session. {@link io.schism.workloads.catalog.Workloads} lists them all. */
@@ -13,18 +13,18 @@ public interface SessionWorkload extends Workload {
     Description description();
 
     @Override
-    List<Class<?>> needs();
+    List<Class<?>> requiredCapabilities();
 
-    /** Creates a client on the session. The session has everything in {@link #needs} and is closed after the client. */
+    /** Creates a client on the session. The session has everything in {@link #requiredCapabilities} and is closed after the client. */
     Client client(Session session);
 
     @Override
-    default Client open(Stores stores, int node) {
+    default Client open(SessionFactory stores, int node) {
         Session session = stores.open(node);
-        for (Class<?> ability : needs()) {
-            if (session.ability(ability).isEmpty()) {
+        for (Class<?> capability : requiredCapabilities()) {
+            if (session.capability(capability).isEmpty()) {
                 session.close();
-                throw new IllegalArgumentException("workload (" + name() + ") needs " + ability.getSimpleName()
+                throw new IllegalArgumentException("workload (" + name() + ") needs " + capability.getSimpleName()
                         + ", which the system does not support; choose another system or workload");
             }
         }
@@ -52,7 +52,7 @@ public interface SessionWorkload extends Workload {
      * The documentation of a workload. Each text is Markdown without a final period.
      *
      * @param clients what the clients do, phrased to follow the word "clients"
-     * @param promise the guarantee that is checked
+     * @param guarantee the guarantee that is checked
      * @param details how the workload works
      * @param finds the bugs that it can detect
      * @param misses the bugs that it cannot detect; empty for a lesson
@@ -61,22 +61,23 @@ public interface SessionWorkload extends Workload {
      */
     record Description(
             String clients,
-            String promise,
+            String guarantee,
             String details,
             String finds,
             String misses,
             String unsent,
             boolean lesson) {
         /** Describes a workload that tests the system. */
-        public Description(String clients, String promise, String details, String finds, String misses, String unsent) {
-            this(clients, promise, details, finds, misses, unsent, false);
+        public Description(
+                String clients, String guarantee, String details, String finds, String misses, String unsent) {
+            this(clients, guarantee, details, finds, misses, unsent, false);
         }
 
         /** Describes a lesson: a workload whose client has a deliberate bug. */
-        public static Description ofLesson(String clients, String promise, String details) {
+        public static Description ofLesson(String clients, String guarantee, String details) {
             return new Description(
                     clients,
-                    promise,
+                    guarantee,
                     details,
                     "nothing about the system. This is a lesson: the bug is in the client, so the run is *invalid* on every system, even without faults",
                     "",

@@ -9,7 +9,7 @@ package io.schism.workloads;
  */
 public record TransactionShape(int longest, int keys, int writesPerKey) {
     /** The default: one to four operations per transaction, six active keys, and 64 writes per key. */
-    public static final TransactionShape USUAL = new TransactionShape(4, 6, 64);
+    public static final TransactionShape DEFAULT = new TransactionShape(4, 6, 64);
 
     public TransactionShape {
         if (longest < 1 || keys < 1 || writesPerKey < 1) {

@@ -7,7 +7,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.stats.Statistics;
 import io.schism.workloads.client.Client;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.time.Duration;
@@ -28,7 +28,7 @@ public interface Workload {
     /**
      * Returns the capabilities that every session must have, such as {@link io.schism.workloads.client.Transactions}.
      */
-    default List<Class<?>> needs() {
+    default List<Class<?>> requiredCapabilities() {
         return List.of();
     }
 
@@ -38,20 +38,20 @@ public interface Workload {
      * @param node the zero-based node number
      * @throws IllegalArgumentException if the system lacks a required capability; the message names it
      */
-    Client open(Stores stores, int node);
+    Client open(SessionFactory stores, int node);
 
     /** Returns the default rate in operations per second, or 0 for no limit. */
-    default double usualRate() {
+    default double defaultRate() {
         return 400;
     }
 
     /** Returns the default number of processes per node. */
-    default int usualProcesses() {
+    default int defaultProcessesPerNode() {
         return 4;
     }
 
     /** Returns the default request timeout. */
-    default Duration usualCallTimeout() {
+    default Duration defaultCallTimeout() {
         return Duration.ofSeconds(1);
     }
 
@@ -59,12 +59,12 @@ public interface Workload {
      * Returns whether the workload reads from one node what was just written on another, so that delaying a node's peer
      * traffic exposes stale reads.
      */
-    default boolean seeksOldAnswers() {
+    default boolean probesForStaleReads() {
         return false;
     }
 
     /** Returns whether runs default to {@code --faults targeted}. */
-    default boolean usuallyAimed() {
+    default boolean defaultsToTargetedFaults() {
         return false;
     }
 
@@ -72,7 +72,7 @@ public interface Workload {
      * Returns the run-wide parameters derived from the seed, as JSON values by name, for {@code run.json}. Empty by
      * default.
      */
-    default Map<String, Object> drawn(WorkloadOptions options) {
+    default Map<String, Object> seededParameters(WorkloadOptions options) {
         return Map.of();
     }
 
@@ -108,10 +108,10 @@ public interface Workload {
     List<Checker> checkers(CheckerOptions options);
 
     /** Returns {@link #checkers} plus the checkers of every run: statistics, availability and liveness. */
-    default List<Checker> runCheckers(WorkloadOptions options, CheckerOptions given) {
-        List<Checker> all = new ArrayList<>(checkers(given.withOwnRun(true)));
+    default List<Checker> runCheckers(WorkloadOptions options, CheckerOptions checkerOptions) {
+        List<Checker> all = new ArrayList<>(checkers(checkerOptions.withOwnRun(true)));
         all.add(new Statistics());
-        all.add(new WhereRecorded(
+        all.add(new ConditionalChecker(
                 operation -> operation.time() >= 0, Availability.ofNodes(options.nodeNames(), options.concurrency())));
         all.add(Liveness.ofRun());
         return List.copyOf(all);

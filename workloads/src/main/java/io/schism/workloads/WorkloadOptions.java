@@ -1,6 +1,6 @@
 package io.schism.workloads;
 
-import io.schism.workloads.client.PositionedStore.Extra;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ public record WorkloadOptions(
         int operationsPerKey,
         boolean leases,
         TransactionShape transactions,
-        Set<Extra> extras) {
+        Set<Feature> extras) {
     /** The default lifetime of a key in seconds, which is longer than one fault in the default schedule. */
     private static final int KEY_SECONDS = 8;
 
@@ -64,12 +64,12 @@ public record WorkloadOptions(
      * @throws IllegalArgumentException if the concurrency cannot be divided into groups of that size
      */
     public int threadsPerKey() {
-        int wanted = 2 * nodes();
-        if (concurrency > wanted && concurrency % wanted != 0) {
-            throw new IllegalArgumentException("concurrency (" + concurrency + ") must be a multiple of " + wanted
+        int groupSize = 2 * nodes();
+        if (concurrency > groupSize && concurrency % groupSize != 0) {
+            throw new IllegalArgumentException("concurrency (" + concurrency + ") must be a multiple of " + groupSize
                     + " (two processes per node for each key), or less than that");
         }
-        return Math.min(wanted, concurrency);
+        return Math.min(groupSize, concurrency);
     }
 
     private static void positive(String name, int value) {
@@ -87,8 +87,8 @@ public record WorkloadOptions(
         private long seed;
         private int operationsPerKey;
         private boolean leases;
-        private TransactionShape transactions = TransactionShape.USUAL;
-        private Set<Extra> extras = Set.of();
+        private TransactionShape transactions = TransactionShape.DEFAULT;
+        private Set<Feature> extras = Set.of();
 
         private Builder() {}
 
@@ -139,20 +139,20 @@ public record WorkloadOptions(
         }
 
         /** Sets whether the system supports leases. Defaults to false. */
-        public Builder leases(boolean offered) {
-            this.leases = offered;
+        public Builder leases(boolean supported) {
+            this.leases = supported;
             return this;
         }
 
-        /** Sets the shape of generated transactions. Defaults to {@link TransactionShape#USUAL}. */
+        /** Sets the shape of generated transactions. Defaults to {@link TransactionShape#DEFAULT}. */
         public Builder transactions(TransactionShape shape) {
             this.transactions = shape;
             return this;
         }
 
         /** Sets the optional features that the system supports. Defaults to none. */
-        public Builder extras(Set<Extra> welcome) {
-            this.extras = welcome;
+        public Builder extras(Set<Feature> features) {
+            this.extras = features;
             return this;
         }
 
@@ -162,12 +162,12 @@ public record WorkloadOptions(
          * @throws IllegalArgumentException if an option is out of range; the message names it
          */
         public WorkloadOptions build() {
-            int keyLife = operationsPerKey > 0 ? operationsPerKey : keyLife();
+            int keyOperations = operationsPerKey > 0 ? operationsPerKey : keyOperations();
             return new WorkloadOptions(
-                    concurrency, nodes, rate, timeLimit, seed, keyLife, leases, transactions, extras);
+                    concurrency, nodes, rate, timeLimit, seed, keyOperations, leases, transactions, extras);
         }
 
-        private int keyLife() {
+        private int keyOperations() {
             if (!(rate > 0)) {
                 return 2_000;
             }

@@ -2,13 +2,13 @@ package io.schism.workloads;
 
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A correct in-memory store. Tests wrap it to seed bugs. */
-public final class MemoryStores implements Stores, KeyValue {
+public final class MemoryStores implements SessionFactory, KeyValue {
     private final Map<String, String> values = new ConcurrentHashMap<>();
     private final int nodes;
 
@@ -31,7 +31,7 @@ public final class MemoryStores implements Stores, KeyValue {
     public static Session session(KeyValue store) {
         return new Session() {
             @Override
-            public <T> Optional<T> ability(Class<T> type) {
+            public <T> Optional<T> capability(Class<T> type) {
                 return type.isInstance(store) ? Optional.of(type.cast(store)) : Optional.empty();
             }
 

@@ -4,8 +4,8 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.availability.Served.Interval;
-import io.schism.checkers.availability.Served.Moments;
+import io.schism.checkers.availability.CompletionTimes.EventTimes;
+import io.schism.checkers.availability.CompletionTimes.Interval;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class Availability implements Checker {
     private static final String NAME = "availability";
     /** The grace period after a fault during which errors are still attributed to it, in nanoseconds. */
-    private static final long SETTLING = 2_000_000_000;
+    private static final long GRACE_PERIOD_NANOS = 2_000_000_000;
     /** The minimum sample size for an error rate. With fewer calls, a single error would exceed 1%. */
-    private static final int ENOUGH_CALLS = 100;
+    private static final int MIN_CALLS = 100;
 
     private final List<String> nodes;
     private final int concurrency;
@@ -70,7 +70,7 @@ public final class Availability implements Checker {
     }
 
     /** Creates a checker that reports only cluster-wide metrics, for a history that does not name its nodes. */
-    public static Availability ofWhole() {
+    public static Availability ofCluster() {
         return new Availability(List.of(), 1);
     }
 
@@ -84,42 +84,43 @@ public final class Availability implements Checker {
         if (history.operations().stream().anyMatch(operation -> operation.time() < 0)) {
             return CheckResult.unknown(NAME, "some operations have no timestamp");
         }
-        Served served = Served.read(
+        CompletionTimes completionTimes = CompletionTimes.read(
                 history, process -> nodes.isEmpty() ? null : nodes.get(process % concurrency % nodes.size()));
-        if (served.ok().isEmpty()) {
+        if (completionTimes.ok().isEmpty()) {
             return CheckResult.unknown(NAME, "no operation succeeded at all");
         }
-        nodes.forEach(node -> served.byNode().computeIfAbsent(node, name -> new Moments()));
+        nodes.forEach(node -> completionTimes.byNode().computeIfAbsent(node, name -> new EventTimes()));
         List<FaultPeriod> faults = FaultPeriod.in(history);
-        List<Interval> calm =
-                served.run().without(faults.stream().map(Interval::of).toList());
+        List<Interval> faultFree =
+                completionTimes.run().without(faults.stream().map(Interval::of).toList());
 
-        List<Map<String, @Nullable Object>> described = new ArrayList<>();
+        List<Map<String, @Nullable Object>> faultDetails = new ArrayList<>();
         Map<String, List<Outage>> byFamily = new TreeMap<>();
         List<Unavailability> kinds = Stream.of(OperationKind.READ, OperationKind.WRITE)
-                .flatMap(kind -> Unavailability.of(kind, history, served).stream())
+                .flatMap(kind -> Unavailability.of(kind, history, completionTimes).stream())
                 .toList();
         for (FaultPeriod fault : faults) {
             Outage outage = Outage.of(fault, kinds);
             byFamily.computeIfAbsent(fault.family(), family -> new ArrayList<>())
                     .add(outage);
-            described.add(describe(outage, kinds, served, calm));
+            faultDetails.add(describe(outage, kinds, completionTimes, faultFree));
         }
-        List<Interval> withMajority = served.run().without(noMajority(faults));
-        Map<String, @Nullable Object> details = gaps(kinds, served.run(), withMajority, calm);
-        kinds.forEach(kind -> details.put(kind.kind().id(), gaps(List.of(kind), served.run(), withMajority, calm)));
+        List<Interval> withMajority = completionTimes.run().without(noMajority(faults));
+        Map<String, @Nullable Object> details = gaps(kinds, completionTimes.run(), withMajority, faultFree);
+        kinds.forEach(kind ->
+                details.put(kind.kind().id(), gaps(List.of(kind), completionTimes.run(), withMajority, faultFree)));
         details.put("errorsWithoutFault", errorsWithoutFault(history, faults));
         details.put("byFamily", families(byFamily));
-        details.put("faults", described);
-        return CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, calm), details);
+        details.put("faults", faultDetails);
+        return CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, faultFree), details);
     }
 
     private static Map<String, @Nullable Object> gaps(
-            List<Unavailability> kinds, Interval run, List<Interval> withMajority, List<Interval> calm) {
+            List<Unavailability> kinds, Interval run, List<Interval> withMajority, List<Interval> faultFree) {
         Map<String, @Nullable Object> gaps = new LinkedHashMap<>();
         gaps.put("longestGapMs", millis(longest(kinds, List.of(run))));
         gaps.put("longestGapWithMajorityMs", millis(longest(kinds, withMajority)));
-        gaps.put("longestGapWithoutFaultMs", millis(longest(kinds, calm)));
+        gaps.put("longestGapWithoutFaultMs", millis(longest(kinds, faultFree)));
         return gaps;
     }
 
@@ -148,21 +149,21 @@ public final class Availability implements Checker {
     }
 
     private boolean reachesMajority(String node, List<FaultPeriod> active) {
-        long reached = nodes.stream()
+        long reachableNodes = nodes.stream()
                 .filter(peer -> active.stream()
                         .noneMatch(fault -> fault.down().contains(node)
                                 || fault.down().contains(peer)
                                 || fault.cut().contains(List.of(node, peer))
                                 || fault.cut().contains(List.of(peer, node))))
                 .count();
-        return 2 * reached > nodes.size();
+        return 2 * reachableNodes > nodes.size();
     }
 
     /** Returns the error rate outside faults, from 0 to 1, or null if too few calls ran outside faults. */
     private static @Nullable Double errorsWithoutFault(History history, List<FaultPeriod> faults) {
-        List<Interval> disturbed = faults.stream()
+        List<Interval> faultIntervals = faults.stream()
                 .map(Interval::of)
-                .map(time -> new Interval(time.from(), time.to() + SETTLING))
+                .map(time -> new Interval(time.from(), time.to() + GRACE_PERIOD_NANOS))
                 .toList();
         long calls = 0;
         long unserved = 0;
@@ -176,22 +177,22 @@ public final class Availability implements Checker {
             int pair = history.pairOf(i);
             Operation completion = pair == History.NONE ? null : history.get(pair);
             long end = completion == null ? Long.MAX_VALUE : completion.time();
-            if (disturbed.stream().allMatch(time -> end < time.from() || invocation.time() >= time.to())) {
+            if (faultIntervals.stream().allMatch(time -> end < time.from() || invocation.time() >= time.to())) {
                 calls++;
                 unserved += completion == null || completion.unserved() ? 1 : 0;
             }
         }
-        return calls < ENOUGH_CALLS ? null : (Double) ((double) unserved / calls);
+        return calls < MIN_CALLS ? null : (Double) ((double) unserved / calls);
     }
 
-    private static String reason(List<Unavailability> kinds, List<FaultPeriod> faults, List<Interval> calm) {
+    private static String reason(List<Unavailability> kinds, List<FaultPeriod> faults, List<Interval> faultFree) {
         return kinds.isEmpty()
                 ? "no read or write needed a quorum"
-                : kinds.stream().map(kind -> reason(kind, faults, calm)).collect(Collectors.joining("; "));
+                : kinds.stream().map(kind -> reason(kind, faults, faultFree)).collect(Collectors.joining("; "));
     }
 
     /** Names every fault that overlaps the longest unavailability, since it is not known which of them caused it. */
-    private static String reason(Unavailability kind, List<FaultPeriod> faults, List<Interval> calm) {
+    private static String reason(Unavailability kind, List<FaultPeriod> faults, List<Interval> faultFree) {
         long worst = faults.stream().mapToLong(kind::around).max().orElse(0);
         String names = faults.stream()
                 .filter(fault -> kind.around(fault) == worst)
@@ -199,12 +200,12 @@ public final class Availability implements Checker {
                 .distinct()
                 .collect(Collectors.joining(" and "));
         return "longest " + kind.kind().id() + " unavailability: "
-                + (faults.isEmpty() ? "" : words(worst) + " around " + names + ", ")
-                + words(kind.longest(calm)) + " without any fault";
+                + (faults.isEmpty() ? "" : describe(worst) + " around " + names + ", ")
+                + describe(kind.longest(faultFree)) + " without any fault";
     }
 
     private Map<String, @Nullable Object> describe(
-            Outage outage, List<Unavailability> kinds, Served served, List<Interval> calm) {
+            Outage outage, List<Unavailability> kinds, CompletionTimes completionTimes, List<Interval> faultFree) {
         FaultPeriod fault = outage.fault();
         Interval time = Interval.of(fault);
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -220,44 +221,45 @@ public final class Availability implements Checker {
         kinds.forEach(kind -> details.put(kind.kind().id() + "DowntimeMs", millis(kind.around(fault))));
         Interval before = null;
         Interval after = null;
-        for (Interval stretch : calm) {
-            if (stretch.to() <= time.from()) {
-                before = stretch;
+        for (Interval interval : faultFree) {
+            if (interval.to() <= time.from()) {
+                before = interval;
             }
-            if (after == null && stretch.from() >= time.to()) {
-                after = stretch;
+            if (after == null && interval.from() >= time.to()) {
+                after = interval;
             }
         }
-        details.put("before", window(before, kinds, served));
-        details.put("during", window(time, kinds, served));
-        details.put("after", window(after, kinds, served));
-        details.put("byF", parts(served.byF(), fault, served));
+        details.put("before", window(before, kinds, completionTimes));
+        details.put("during", window(time, kinds, completionTimes));
+        details.put("after", window(after, kinds, completionTimes));
+        details.put("byF", parts(completionTimes.byF(), fault, completionTimes));
         if (!nodes.isEmpty()) {
-            details.put("byNode", parts(served.byNode(), fault, served));
+            details.put("byNode", parts(completionTimes.byNode(), fault, completionTimes));
         }
         return details;
     }
 
-    private static Map<String, @Nullable Object> parts(Map<String, Moments> parts, FaultPeriod fault, Served served) {
+    private static Map<String, @Nullable Object> parts(
+            Map<String, EventTimes> parts, FaultPeriod fault, CompletionTimes completionTimes) {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        parts.forEach((name, moments) -> {
-            Outage outage = Outage.of(fault, moments, served);
+        parts.forEach((name, successes) -> {
+            Outage outage = Outage.of(fault, successes, completionTimes);
             Map<String, @Nullable Object> part = new LinkedHashMap<>();
             part.put("downtimeMs", millis(outage.downtime()));
             part.put("recoveryMs", millis(outage.recovery()));
-            part.put("okDuring", (long) moments.count(Interval.of(fault)));
+            part.put("okDuring", (long) successes.count(Interval.of(fault)));
             details.put(name, part);
         });
         return details;
     }
 
     private static @Nullable Map<String, @Nullable Object> window(
-            @Nullable Interval time, List<Unavailability> kinds, Served served) {
+            @Nullable Interval time, List<Unavailability> kinds, CompletionTimes completionTimes) {
         if (time == null) {
             return null;
         }
-        long ok = served.ok().count(time);
-        long completed = served.completed().count(time);
+        long ok = completionTimes.ok().count(time);
+        long completed = completionTimes.completed().count(time);
         Map<String, @Nullable Object> window = new LinkedHashMap<>();
         window.put("lengthMs", millis(time.length()));
         window.put("longestGapMs", millis(longest(kinds, List.of(time))));
@@ -296,7 +298,7 @@ public final class Availability implements Checker {
         return nanos == Outage.NEVER ? null : Math.round(nanos / 1_000.0) / 1_000.0;
     }
 
-    private static String words(long nanos) {
+    private static String describe(long nanos) {
         return String.format(Locale.ROOT, "%,d ms", Math.round(nanos / 1e6));
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.checkers.availability;
 
-import io.schism.checkers.availability.Served.Interval;
-import io.schism.checkers.availability.Served.Moments;
+import io.schism.checkers.availability.CompletionTimes.EventTimes;
+import io.schism.checkers.availability.CompletionTimes.Interval;
 import io.schism.checkers.history.FaultPeriod;
 import java.util.List;
 
@@ -26,8 +26,9 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
     }
 
     /** Measures the outage from the times of successful operations. */
-    static Outage of(FaultPeriod fault, Moments successes, Served served) {
-        long downtime = successes.longestGapTouching(Interval.of(fault), served.run(), served.idle());
+    static Outage of(FaultPeriod fault, EventTimes successes, CompletionTimes completionTimes) {
+        long downtime =
+                successes.longestGapOverlapping(Interval.of(fault), completionTimes.run(), completionTimes.idle());
         long next = fault.healed() ? successes.next(fault.to()) : NEVER;
         return new Outage(fault, downtime, next == NEVER ? NEVER : next - fault.to());
     }

@@ -1,7 +1,7 @@
 package io.schism.checkers.availability;
 
-import io.schism.checkers.availability.Served.Interval;
-import io.schism.checkers.availability.Served.Moments;
+import io.schism.checkers.availability.CompletionTimes.EventTimes;
+import io.schism.checkers.availability.CompletionTimes.Interval;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -21,32 +21,34 @@ import java.util.Optional;
  * @param idle the excluded pauses of at least one second, in which either no read or write was pending, or none of
  *     this kind was pending while the cluster served the other kind
  */
-record Unavailability(OperationKind kind, Moments responses, Interval run, List<Interval> idle) {
+record Unavailability(OperationKind kind, EventTimes responses, Interval run, List<Interval> idle) {
     /** Measures one kind of operation; empty if the history has no such operation. */
-    static Optional<Unavailability> of(OperationKind kind, History history, Served served) {
-        Moments responses = new Moments();
-        List<Interval> idle = new ArrayList<>(served.idle());
+    static Optional<Unavailability> of(OperationKind kind, History history, CompletionTimes completionTimes) {
+        EventTimes responses = new EventTimes();
+        List<Interval> idle = new ArrayList<>(completionTimes.idle());
         boolean invoked = false;
-        int open = 0;
-        long quietSince = served.run().from();
+        int pendingCount = 0;
+        long quietSince = completionTimes.run().from();
         boolean otherKindServed = false;
         for (int i = 0; i < history.size(); i++) {
             Operation event = history.get(i);
-            Operation invocation = Served.invocation(history, i);
-            OperationKind its = event.ofClient() ? OperationKind.of(invocation) : OperationKind.BOOKKEEPING;
-            if (its == OperationKind.BOOKKEEPING || OperationKind.isLocalRead(invocation)) {
+            Operation invocation = CompletionTimes.invocation(history, i);
+            OperationKind eventKind = event.ofClient() ? OperationKind.of(invocation) : OperationKind.BOOKKEEPING;
+            if (eventKind == OperationKind.BOOKKEEPING || OperationKind.isLocalRead(invocation)) {
                 continue;
             }
-            if (its != kind) {
+            if (eventKind != kind) {
                 otherKindServed |= isResponse(event);
             } else if (event.type() == Operation.Type.INVOKE) {
-                if (open == 0 && otherKindServed && event.time() - quietSince >= Served.IDLE) {
+                if (pendingCount == 0
+                        && otherKindServed
+                        && event.time() - quietSince >= CompletionTimes.MIN_IDLE_NANOS) {
                     idle.add(new Interval(quietSince, event.time()));
                 }
                 invoked = true;
-                open++;
+                pendingCount++;
             } else {
-                open--;
+                pendingCount--;
                 quietSince = event.time();
                 otherKindServed = false;
                 if (isResponse(event)) {
@@ -54,8 +56,8 @@ record Unavailability(OperationKind kind, Moments responses, Interval run, List<
                 }
             }
         }
-        Interval run = served.run();
-        if (open == 0 && otherKindServed && run.to() - quietSince >= Served.IDLE) {
+        Interval run = completionTimes.run();
+        if (pendingCount == 0 && otherKindServed && run.to() - quietSince >= CompletionTimes.MIN_IDLE_NANOS) {
             idle.add(new Interval(quietSince, run.to()));
         }
         List<Interval> merged = run.without(run.without(idle));
@@ -81,7 +83,7 @@ record Unavailability(OperationKind kind, Moments responses, Interval run, List<
 
     /** Returns the longest unavailability that overlaps a fault, including the recovery after it was healed. */
     long around(FaultPeriod fault) {
-        return responses.longestGapTouching(Interval.of(fault), run, idle);
+        return responses.longestGapOverlapping(Interval.of(fault), run, idle);
     }
 
     /** Returns the time from healing to the next response, or {@link Outage#NEVER}. */
@@ -90,7 +92,7 @@ record Unavailability(OperationKind kind, Moments responses, Interval run, List<
         if (!fault.healed() || fault.to() > run.to()) {
             return Outage.NEVER;
         }
-        long waited = Moments.busy(new Interval(fault.to(), next < 0 ? run.to() : next), idle);
-        return next < 0 && waited > 0 ? Outage.NEVER : waited;
+        long recoveryNanos = EventTimes.lengthExcludingIdle(new Interval(fault.to(), next < 0 ? run.to() : next), idle);
+        return next < 0 && recoveryNanos > 0 ? Outage.NEVER : recoveryNanos;
     }
 }

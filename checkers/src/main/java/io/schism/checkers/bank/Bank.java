@@ -1,11 +1,11 @@
 package io.schism.checkers.bank;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.LinkedHashMap;
@@ -64,36 +64,36 @@ public final class Bank implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        Reads reads = new Reads(history, findings, initial.map(Yardstick::of).orElse(null), negativeBalances);
+        ViolationCollector findings = new ViolationCollector(NAME);
+        Reads reads = new Reads(history, findings, initial.map(Baseline::of).orElse(null), negativeBalances);
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
-            findings.foreign(history, i, OPERATIONS);
-            findings.oneKey(operation);
+            findings.unsupported(history, i, OPERATIONS);
+            findings.requireSingleKey(operation);
             if (operation.ofClient() && operation.f().equals("read") && operation.type() == Operation.Type.OK) {
-                reads.take(List.of(history.get(history.pairOf(i)), operation));
+                reads.accept(List.of(history.get(history.pairOf(i)), operation));
             }
         }
         // If the totals disagree, the first read may be the wrong one, so derive no final balances from it.
-        if (reads.yardstick != null && (initial.isPresent() || reads.lowest == reads.highest)) {
-            new Closing(history, reads.yardstick).judge(findings);
+        if (reads.baseline != null && (initial.isPresent() || reads.lowest == reads.highest)) {
+            new FinalBalances(history, reads.baseline).judge(findings);
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("reads", reads.count);
-        details.put("total", reads.yardstick == null ? null : reads.yardstick.total());
+        details.put("total", reads.baseline == null ? null : reads.baseline.total());
         details.put("lowestTotal", reads.count == 0 ? null : reads.lowest);
         details.put("highestTotal", reads.count == 0 ? null : reads.highest);
         return findings.result(
                 details,
                 reads.count == 0 ? "no read of the accounts succeeded" : null,
-                Amounts.count(reads.count, "read") + " matched "
+                Formats.count(reads.count, "read") + " matched "
                         + (initial.isPresent() ? "the initial total" : "the total of the first read"));
     }
 
     /** The expected accounts and total. {@code from} is the read that they come from, or empty for initial balances. */
-    private record Yardstick(Map<String, Long> balances, long total, List<Operation> from) {
-        static Yardstick of(Map<String, Long> balances) {
-            return new Yardstick(balances, sum(balances), List.of());
+    private record Baseline(Map<String, Long> balances, long total, List<Operation> from) {
+        static Baseline of(Map<String, Long> balances) {
+            return new Baseline(balances, sum(balances), List.of());
         }
     }
 
@@ -116,19 +116,19 @@ public final class Bank implements Checker {
     }
 
     /** Bounds each account's final balance from the transfers, and checks the final reads against those bounds. */
-    private static final class Closing {
+    private static final class FinalBalances {
         private final History history;
-        private final Map<String, Long> least;
-        private final Map<String, Long> most;
+        private final Map<String, Long> lowerBounds;
+        private final Map<String, Long> upperBounds;
         private final List<Operation> firstRead;
         private int lastTransfer = History.NONE;
 
-        Closing(History history, Yardstick start) {
+        FinalBalances(History history, Baseline start) {
             this.history = history;
             this.firstRead = start.from();
-            this.least = new LinkedHashMap<>(start.balances());
-            this.most = new LinkedHashMap<>(start.balances());
-            int began = start.from().isEmpty()
+            this.lowerBounds = new LinkedHashMap<>(start.balances());
+            this.upperBounds = new LinkedHashMap<>(start.balances());
+            int baselineIndex = start.from().isEmpty()
                     ? History.NONE
                     : history.operations().indexOf(start.from().get(0));
             for (int i = 0; i < history.size(); i++) {
@@ -136,14 +136,14 @@ public final class Bank implements Checker {
                 if (operation.ofClient() && operation.f().equals("transfer")) {
                     lastTransfer = i;
                     if (operation.type() == Operation.Type.INVOKE) {
-                        transfer(i, began);
+                        transfer(i, baselineIndex);
                     }
                 }
             }
         }
 
-        private void transfer(int position, int began) {
-            int pair = history.pairOf(position);
+        private void transfer(int index, int baselineIndex) {
+            int pair = history.pairOf(index);
             Operation.Type outcome = pair == History.NONE
                     ? Operation.Type.INFO
                     : history.get(pair).type();
@@ -151,22 +151,24 @@ public final class Bank implements Checker {
                 return;
             }
             // The baseline read may be stale, so it may lack even a transfer that completed before it.
-            boolean sure = outcome == Operation.Type.OK && (began == History.NONE || position > history.pairOf(began));
-            if (history.get(position).value() instanceof Map<?, ?> value
-                    && value.get("amount") instanceof Long amount) {
-                move(String.valueOf(value.get("from")), -amount, sure);
-                move(String.valueOf(value.get("to")), amount, sure);
+            boolean certain = outcome == Operation.Type.OK
+                    && (baselineIndex == History.NONE || index > history.pairOf(baselineIndex));
+            if (history.get(index).value() instanceof Map<?, ?> value && value.get("amount") instanceof Long amount) {
+                move(String.valueOf(value.get("from")), -amount, certain);
+                move(String.valueOf(value.get("to")), amount, certain);
             } else {
-                least.clear(); // The amount is unknown, so no balance can be bounded.
+                lowerBounds.clear(); // The amount is unknown, so no balance can be bounded.
             }
         }
 
-        private void move(String account, long amount, boolean sure) {
-            least.computeIfPresent(account, (name, held) -> held + (sure ? amount : Math.min(0, amount)));
-            most.computeIfPresent(account, (name, held) -> held + (sure ? amount : Math.max(0, amount)));
+        private void move(String account, long amount, boolean certain) {
+            lowerBounds.computeIfPresent(
+                    account, (name, balance) -> balance + (certain ? amount : Math.min(0, amount)));
+            upperBounds.computeIfPresent(
+                    account, (name, balance) -> balance + (certain ? amount : Math.max(0, amount)));
         }
 
-        void judge(Findings findings) {
+        void judge(ViolationCollector findings) {
             List<Operation> last = List.of();
             String wrong = null;
             if (lastTransfer == History.NONE) {
@@ -200,13 +202,16 @@ public final class Bank implements Checker {
         }
 
         private @Nullable String wrong(Map<?, ?> balances) {
-            for (Map.Entry<?, ?> one : balances.entrySet()) {
-                Long low = least.get(String.valueOf(one.getKey()));
-                Long high = most.get(String.valueOf(one.getKey()));
-                if (low != null && high != null && one.getValue() instanceof Long held && (held < low || held > high)) {
-                    String bound = low.equals(high) ? "" : held < low ? "at least " : "at most ";
-                    return held + " for account " + one.getKey() + ", but the transfers imply " + bound
-                            + (held < low ? low : high);
+            for (Map.Entry<?, ?> entry : balances.entrySet()) {
+                Long low = lowerBounds.get(String.valueOf(entry.getKey()));
+                Long high = upperBounds.get(String.valueOf(entry.getKey()));
+                if (low != null
+                        && high != null
+                        && entry.getValue() instanceof Long balance
+                        && (balance < low || balance > high)) {
+                    String bound = low.equals(high) ? "" : balance < low ? "at least " : "at most ";
+                    return balance + " for account " + entry.getKey() + ", but the transfers imply " + bound
+                            + (balance < low ? low : high);
                 }
             }
             return null;
@@ -215,26 +220,27 @@ public final class Bank implements Checker {
 
     private static final class Reads {
         private final History history;
-        private final Findings findings;
+        private final ViolationCollector findings;
         private final boolean negativeBalances;
-        private @Nullable Yardstick yardstick;
+        private @Nullable Baseline baseline;
         private long count;
         private long lowest = Long.MAX_VALUE;
         private long highest = Long.MIN_VALUE;
-        private @Nullable Yardstick lastRight;
+        private @Nullable Baseline lastCorrect;
 
-        Reads(History history, Findings findings, @Nullable Yardstick yardstick, boolean negativeBalances) {
+        Reads(History history, ViolationCollector findings, @Nullable Baseline baseline, boolean negativeBalances) {
             this.negativeBalances = negativeBalances;
             this.history = history;
             this.findings = findings;
-            this.yardstick = yardstick;
+            this.baseline = baseline;
         }
 
-        void take(List<Operation> read) {
+        void accept(List<Operation> read) {
             Operation completion = read.get(1);
             Map<?, ?> map = accounts(completion.value());
             if (map == null) {
-                findings.unfit(completion, "a read must return a map from accounts to balances, or a list of balances");
+                findings.malformed(
+                        completion, "a read must return a map from accounts to balances, or a list of balances");
                 return;
             }
             Map<String, Long> balances = balances(read, map);
@@ -245,10 +251,10 @@ public final class Bank implements Checker {
             count++;
             lowest = Math.min(lowest, total);
             highest = Math.max(highest, total);
-            if (yardstick == null) {
-                yardstick = new Yardstick(balances, total, read);
+            if (baseline == null) {
+                baseline = new Baseline(balances, total, read);
             }
-            compare(read, balances, total, yardstick);
+            compare(read, balances, total, baseline);
         }
 
         /** Returns the integer balances of a read, and reports the others. */
@@ -260,14 +266,14 @@ public final class Bank implements Checker {
                 } else if (balance == null) {
                     add("nil-balance", "Nil balance", "returned null for account " + account, read, List.of());
                 } else {
-                    findings.unfit(
+                    findings.malformed(
                             read.get(1), "the balance of account " + account + " (" + balance + ") must be an integer");
                 }
             });
             return balances;
         }
 
-        private void compare(List<Operation> read, Map<String, Long> balances, long total, Yardstick expected) {
+        private void compare(List<Operation> read, Map<String, Long> balances, long total, Baseline expected) {
             balances.forEach((account, balance) -> {
                 if (!expected.balances().containsKey(account)) {
                     add(
@@ -297,7 +303,7 @@ public final class Bank implements Checker {
                 }
             }
             if (total == expected.total()) {
-                lastRight = new Yardstick(balances, total, read);
+                lastCorrect = new Baseline(balances, total, read);
             } else {
                 wrongTotal(read, balances, total, expected);
             }
@@ -307,9 +313,9 @@ public final class Bank implements Checker {
          * Reports the first wrong total with its preceding transfers. Later ones usually repeat it and are only
          * counted.
          */
-        private void wrongTotal(List<Operation> read, Map<String, Long> balances, long total, Yardstick expected) {
+        private void wrongTotal(List<Operation> read, Map<String, Long> balances, long total, Baseline expected) {
             if (findings.count("wrong-total") > 0) {
-                findings.again("wrong-total");
+                findings.increment("wrong-total");
                 return;
             }
             if (!expected.from().isEmpty()) {
@@ -323,8 +329,8 @@ public final class Bank implements Checker {
                         Map.of("totals", List.of(expected.total(), total)));
                 return;
             }
-            Yardstick right = lastRight == null ? expected : lastRight;
-            Mismatch mismatch = new Mismatch(history, right.from(), right.balances(), read, balances);
+            Baseline correct = lastCorrect == null ? expected : lastCorrect;
+            Mismatch mismatch = new Mismatch(history, correct.from(), correct.balances(), read, balances);
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("total", total);
             details.put("expected", expected.total());
@@ -333,19 +339,20 @@ public final class Bank implements Checker {
             findings.add(
                     "wrong-total",
                     "Wrong total: " + OperationLabel.of(read.get(1)) + " returned a total of " + total + ", expected "
-                            + expected.total() + mismatch.suspicion(expected.total() - total),
+                            + expected.total() + mismatch.lostUpdateHint(expected.total() - total),
                     mismatch.operations(),
                     details);
         }
 
-        private void add(String title, String anomaly, String found, List<Operation> read, List<Operation> against) {
+        private void add(
+                String title, String anomaly, String observation, List<Operation> read, List<Operation> baselineRead) {
             findings.add(
                     title,
-                    anomaly + ": " + OperationLabel.of(read.get(1)) + " " + found
-                            + (against.isEmpty()
+                    anomaly + ": " + OperationLabel.of(read.get(1)) + " " + observation
+                            + (baselineRead.isEmpty()
                                     ? ""
-                                    : ", unlike " + describe(against.get(1)) + "; either may be wrong"),
-                    Stream.concat(against.stream(), read.stream()).toList(),
+                                    : ", unlike " + describe(baselineRead.get(1)) + "; either may be wrong"),
+                    Stream.concat(baselineRead.stream(), read.stream()).toList(),
                     Map.of());
         }
     }

@@ -3,9 +3,9 @@ package io.schism.checkers.bank;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
 import io.schism.checkers.OperationLabel;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.Collection;
@@ -42,11 +42,11 @@ public final class BankTotal implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(name());
+        ViolationCollector findings = new ViolationCollector(name());
         for (int i = 0; i < history.size(); i++) {
             Operation read = history.get(i);
-            findings.foreign(history, i, OPERATIONS);
-            findings.oneKey(read);
+            findings.unsupported(history, i, OPERATIONS);
+            findings.requireSingleKey(read);
             Object value = read.value() instanceof Map<?, ?> accounts ? accounts.values() : read.value();
             if (!read.ofClient()
                     || !read.f().equals("read")

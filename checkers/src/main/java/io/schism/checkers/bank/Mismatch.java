@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * account, to show where money was lost or created.
  */
 final class Mismatch {
-    private final List<Operation> right;
-    private final List<Operation> wrong;
+    private final List<Operation> correctRead;
+    private final List<Operation> wrongRead;
     private final Map<String, Long> before;
     private final Map<String, Long> after;
     private final List<Transfer> transfers = new ArrayList<>();
@@ -26,24 +26,24 @@ final class Mismatch {
     /**
      * Collects the transfers between two reads.
      *
-     * @param right the invocation and completion of the last correct read; empty to start at the beginning of the
+     * @param correctRead the invocation and completion of the last correct read; empty to start at the beginning of the
      *     history
      * @param before the balances of that read, or the initial balances
-     * @param wrong the invocation and completion of the first read with a wrong total
+     * @param wrongRead the invocation and completion of the first read with a wrong total
      * @param after the balances of that read
      */
     Mismatch(
             History history,
-            List<Operation> right,
+            List<Operation> correctRead,
             Map<String, Long> before,
-            List<Operation> wrong,
+            List<Operation> wrongRead,
             Map<String, Long> after) {
-        this.right = right;
-        this.wrong = wrong;
+        this.correctRead = correctRead;
+        this.wrongRead = wrongRead;
         this.before = before;
         this.after = after;
-        long from = right.isEmpty() ? -1 : right.get(0).index();
-        long to = wrong.get(1).index();
+        long from = correctRead.isEmpty() ? -1 : correctRead.get(0).index();
+        long to = wrongRead.get(1).index();
         for (int i = 0; i < history.size(); i++) {
             Operation invocation = history.get(i);
             if (invocation.index() > to) {
@@ -87,21 +87,21 @@ final class Mismatch {
             return (to.equals(account) ? amount : 0) - (from.equals(account) ? amount : 0);
         }
 
-        boolean during(Transfer other) {
+        boolean overlaps(Transfer other) {
             return invocation.index() < other.end() && other.invocation.index() < end();
         }
 
-        String words(String account) {
-            boolean sure = completion != null && completion.type() == Operation.Type.OK;
+        String describe(String account) {
+            boolean acknowledged = completion != null && completion.type() == Operation.Type.OK;
             return String.format(Locale.ROOT, "%+d", change(account)) + " by process " + invocation.process()
-                    + (sure ? "" : " (indeterminate)");
+                    + (acknowledged ? "" : " (indeterminate)");
         }
     }
 
     /** Returns the operations of both reads and of the transfers. */
     List<Operation> operations() {
         return Stream.concat(
-                        Stream.concat(right.stream(), wrong.stream()),
+                        Stream.concat(correctRead.stream(), wrongRead.stream()),
                         transfers.stream()
                                 .flatMap(transfer -> Stream.of(transfer.invocation(), transfer.completion()))
                                 .filter(Objects::nonNull))
@@ -114,18 +114,18 @@ final class Mismatch {
      */
     List<Map<String, Object>> accounts() {
         List<Map<String, Object>> rows = new ArrayList<>();
-        before.forEach((account, held) -> {
+        before.forEach((account, balanceBefore) -> {
             String changes = transfers.stream()
                     .filter(transfer -> transfer.change(account) != 0)
-                    .map(transfer -> transfer.words(account))
+                    .map(transfer -> transfer.describe(account))
                     .collect(Collectors.joining(", "));
-            Long then = after.get(account);
-            if (!changes.isEmpty() || !held.equals(then)) {
+            Long balanceAfter = after.get(account);
+            if (!changes.isEmpty() || !balanceBefore.equals(balanceAfter)) {
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("account", account);
-                row.put("lastValid", held);
+                row.put("lastValid", balanceBefore);
                 row.put("transfers", changes);
-                row.put("firstInvalid", then == null ? "missing" : then);
+                row.put("firstInvalid", balanceAfter == null ? "missing" : balanceAfter);
                 rows.add(row);
             }
         });
@@ -136,14 +136,14 @@ final class Mismatch {
      * Returns a hint at a lost update, if a transfer of exactly the missing or surplus amount was concurrent with
      * another transfer on the same account. Otherwise returns an empty string.
      */
-    String suspicion(long missing) {
+    String lostUpdateHint(long missing) {
         for (Transfer lost : transfers) {
             String account = missing > 0 ? lost.to() : lost.from();
             for (Transfer other : transfers) {
                 if (lost.amount() == Math.abs(missing)
                         && !other.equals(lost)
                         && other.change(account) != 0
-                        && other.during(lost)) {
+                        && other.overlaps(lost)) {
                     return "; processes " + lost.invocation().process() + " and "
                             + other.invocation().process()
                             + " ran concurrent transfers on account " + account

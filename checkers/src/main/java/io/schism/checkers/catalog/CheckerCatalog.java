@@ -45,7 +45,7 @@ import java.util.function.Function;
  */
 public final class CheckerCatalog {
     /** The grace period for which a key may outlive its lease. */
-    private static final Duration LEASE_SLACK = Duration.ofSeconds(2);
+    private static final Duration LEASE_GRACE_PERIOD = Duration.ofSeconds(2);
 
     private static final SortedMap<String, Entry> CHECKERS = checkers();
 
@@ -56,16 +56,16 @@ public final class CheckerCatalog {
      *
      * @param options the options that the checker uses
      */
-    private record Entry(Set<Name> options, Function<CheckerOptions, Checker> maker) {
-        private Entry(Function<CheckerOptions, Checker> maker) {
-            this(Set.of(), maker);
+    private record Entry(Set<Name> options, Function<CheckerOptions, Checker> factory) {
+        private Entry(Function<CheckerOptions, Checker> factory) {
+            this(Set.of(), factory);
         }
     }
 
     private static SortedMap<String, Entry> checkers() {
         SortedMap<String, Entry> checkers = new TreeMap<>();
         for (String model : Models.names()) {
-            checkers.put(model, new Entry(Name.OF_MODELS, options -> linearizable(model, options)));
+            checkers.put(model, new Entry(Name.MODEL_OPTIONS, options -> linearizable(model, options)));
         }
         for (String model : List.of("register", "cas-register")) {
             checkers.put(
@@ -77,12 +77,12 @@ public final class CheckerCatalog {
         checkers.put(
                 "list-append",
                 new Entry(
-                        Name.OF_LISTS,
+                        Name.LIST_APPEND_OPTIONS,
                         options -> new ListAppend(options.isolation().build())));
         checkers.put(
                 "rw-register",
                 new Entry(
-                        Name.OF_REGISTERS,
+                        Name.RW_REGISTER_OPTIONS,
                         options -> new RwRegister(options.isolation().build())));
         checkers.put(
                 "final-set",
@@ -91,21 +91,21 @@ public final class CheckerCatalog {
                 "set-full",
                 new Entry(
                         Set.of(Name.INITIAL, Name.CONSISTENCY),
-                        options -> new SetFull(promisesRealTime(options), new HashSet<>(initialElements(options)))));
+                        options -> new SetFull(requiresRealTime(options), new HashSet<>(initialElements(options)))));
         checkers.put(
                 "total-queue", new Entry(Set.of(Name.INITIAL), options -> new TotalQueue(initialElements(options))));
         checkers.put("unique-ids", new Entry(options -> new UniqueIds()));
         checkers.put(
                 "counter-bounds",
                 new Entry(Set.of(Name.INITIAL), options -> new CounterBounds(initialInteger(options))));
-        checkers.put("bank", new Entry(Name.OF_BANK, CheckerCatalog::bank));
+        checkers.put("bank", new Entry(Name.BANK_OPTIONS, CheckerCatalog::bank));
         checkers.put("long-fork", new Entry(options -> new LongFork()));
         checkers.put("monotonic", new Entry(options -> new Monotonic(Monotonic.Scope.REALTIME)));
         checkers.put("monotonic-session", new Entry(options -> new Monotonic(Monotonic.Scope.SESSION)));
         checkers.put("watch", new Entry(options -> new Watch()));
         checkers.put("lock", new Entry(options -> new MutualExclusion()));
         checkers.put("fencing", new Entry(options -> new Fencing()));
-        checkers.put("lease", new Entry(options -> new Lease(LEASE_SLACK)));
+        checkers.put("lease", new Entry(options -> new Lease(LEASE_GRACE_PERIOD)));
         checkers.put("election", new Entry(options -> new Election()));
         checkers.put("saga", new Entry(options -> new Saga()));
         checkers.put("liveness", new Entry(options -> Liveness.asGuarantee()));
@@ -142,7 +142,7 @@ public final class CheckerCatalog {
      * @throws IllegalArgumentException if the name is unknown or an option is invalid for this checker
      */
     public static Checker named(String name, CheckerOptions options) {
-        return entry(name).maker().apply(options);
+        return entry(name).factory().apply(options);
     }
 
     /**
@@ -163,7 +163,7 @@ public final class CheckerCatalog {
         return entry;
     }
 
-    private static boolean promisesRealTime(CheckerOptions options) {
+    private static boolean requiresRealTime(CheckerOptions options) {
         return options.consistency().contains("linearizable")
                 || options.consistency().contains("strict-serializable");
     }

@@ -67,17 +67,19 @@ public record CheckerOptions(
         NEGATIVE_BALANCES("--negative-balances");
 
         /** The options of the linearizability models. */
-        public static final Set<Name> OF_MODELS = Collections.unmodifiableSet(EnumSet.of(INITIAL, NULL_READ));
+        public static final Set<Name> MODEL_OPTIONS = Collections.unmodifiableSet(EnumSet.of(INITIAL, NULL_READ));
 
         /** The options of the list-append checker. */
-        public static final Set<Name> OF_LISTS = Collections.unmodifiableSet(EnumSet.range(CONSISTENCY, WFR_KEYS));
+        public static final Set<Name> LIST_APPEND_OPTIONS =
+                Collections.unmodifiableSet(EnumSet.range(CONSISTENCY, WFR_KEYS));
 
         /** The options of the rw-register checker. */
-        public static final Set<Name> OF_REGISTERS =
-                Collections.unmodifiableSet(EnumSet.of(INITIAL, OF_LISTS.toArray(new Name[0])));
+        public static final Set<Name> RW_REGISTER_OPTIONS =
+                Collections.unmodifiableSet(EnumSet.of(INITIAL, LIST_APPEND_OPTIONS.toArray(new Name[0])));
 
         /** The options of the bank checker. */
-        public static final Set<Name> OF_BANK = Collections.unmodifiableSet(EnumSet.of(INITIAL, NEGATIVE_BALANCES));
+        public static final Set<Name> BANK_OPTIONS =
+                Collections.unmodifiableSet(EnumSet.of(INITIAL, NEGATIVE_BALANCES));
 
         private final String flag;
 
@@ -100,21 +102,21 @@ public record CheckerOptions(
     }
 
     /** Returns the options that differ from their defaults. */
-    public Set<Name> given() {
-        Set<Name> given = EnumSet.noneOf(Name.class);
-        add(given, Name.INITIAL, initial != null);
-        add(given, Name.NULL_READ, nullRead != NullRead.UNSET);
-        add(given, Name.CONSISTENCY, !consistency.isEmpty());
-        add(given, Name.ANOMALIES, !anomalies.isEmpty());
-        add(given, Name.LINEARIZABLE_KEYS, linearizableKeys);
-        add(given, Name.SEQUENTIAL_KEYS, sequentialKeys);
-        add(given, Name.WFR_KEYS, wfrKeys);
-        add(given, Name.NEGATIVE_BALANCES, negativeBalances);
-        return given;
+    public Set<Name> overrides() {
+        Set<Name> overrides = EnumSet.noneOf(Name.class);
+        add(overrides, Name.INITIAL, initial != null);
+        add(overrides, Name.NULL_READ, nullRead != NullRead.UNSET);
+        add(overrides, Name.CONSISTENCY, !consistency.isEmpty());
+        add(overrides, Name.ANOMALIES, !anomalies.isEmpty());
+        add(overrides, Name.LINEARIZABLE_KEYS, linearizableKeys);
+        add(overrides, Name.SEQUENTIAL_KEYS, sequentialKeys);
+        add(overrides, Name.WFR_KEYS, wfrKeys);
+        add(overrides, Name.NEGATIVE_BALANCES, negativeBalances);
+        return overrides;
     }
 
-    private static void add(Set<Name> names, Name name, boolean given) {
-        if (given) {
+    private static void add(Set<Name> names, Name name, boolean overrides) {
+        if (overrides) {
             names.add(name);
         }
     }

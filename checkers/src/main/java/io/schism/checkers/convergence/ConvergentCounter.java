@@ -1,11 +1,11 @@
 package io.schism.checkers.convergence;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConvergentCounter implements Checker {
     private static final String NAME = "convergent-counter";
     /** The widest range of sums to enumerate. For a wider range, only the bounds are checked. */
-    private static final long WIDEST = 10_000_000;
+    private static final long MAX_RANGE = 10_000_000;
 
     @Override
     public String name() {
@@ -37,38 +37,40 @@ public final class ConvergentCounter implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME);
         Sums sums = Sums.of(history);
-        LastReads last = LastReads.of(history);
-        last.answered().forEach((process, position) -> {
-            Operation read = history.get(position);
+        FinalReads last = FinalReads.of(history);
+        last.succeeded().forEach((process, index) -> {
+            Operation read = history.get(index);
             if (read.value() != null && !(read.value() instanceof Long)) {
-                findings.unfit(read, "a counter read must return an integer");
+                findings.malformed(read, "a counter read must return an integer");
                 return;
             }
             long value = read.value() instanceof Long number ? number : 0;
-            if (!sums.allow(value)) {
+            if (!sums.allows(value)) {
                 findings.add(
                         "wrong-sum",
                         "Wrong sum: final " + OperationLabel.of(read) + " returned " + read.value() + ", but "
-                                + sums.words(),
-                        List.of(history.get(history.pairOf(position)), read),
+                                + sums.describe(),
+                        List.of(history.get(history.pairOf(index)), read),
                         Map.of("value", value, "acknowledged", sums.certain()));
             }
         });
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("acknowledged", sums.certain());
         details.put("unknownAdditions", sums.unknown());
-        details.put("lastReads", (long) last.answered().size());
+        details.put("lastReads", (long) last.succeeded().size());
         return findings.result(
                 details,
-                last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing(history, "the counter") : null,
-                Amounts.count(last.answered().size(), "final read") + " returned a valid sum; " + sums.words());
+                last.succeeded().isEmpty() || !last.unsuccessful().isEmpty()
+                        ? last.unknownReason(history, "the counter")
+                        : null,
+                Formats.count(last.succeeded().size(), "final read") + " returned a valid sum; " + sums.describe());
     }
 
     /** Returns a predicate that accepts the valid final values of the counter. */
-    public static LongPredicate rightSums(History history) {
-        return Sums.of(history)::allow;
+    public static LongPredicate validSums(History history) {
+        return Sums.of(history)::allows;
     }
 
     /**
@@ -88,7 +90,7 @@ public final class ConvergentCounter implements Checker {
             @Nullable BitSet reachable) {
         static Sums of(History history) {
             long certain = 0;
-            List<Long> perhaps = new ArrayList<>();
+            List<Long> indeterminate = new ArrayList<>();
             for (int i = 0; i < history.size(); i++) {
                 Operation add = history.get(i);
                 if (add.type() != Operation.Type.INVOKE
@@ -103,24 +105,29 @@ public final class ConvergentCounter implements Checker {
                 if (outcome == Operation.Type.OK) {
                     certain += amount;
                 } else if (outcome == Operation.Type.INFO) {
-                    perhaps.add(amount);
+                    indeterminate.add(amount);
                 }
             }
             long lowest = certain
-                    + perhaps.stream().mapToLong(amount -> Math.min(amount, 0)).sum();
+                    + indeterminate.stream()
+                            .mapToLong(amount -> Math.min(amount, 0))
+                            .sum();
             long highest = certain
-                    + perhaps.stream().mapToLong(amount -> Math.max(amount, 0)).sum();
-            return new Sums(certain, perhaps.size(), lowest, highest, reachable(lowest, highest, certain, perhaps));
+                    + indeterminate.stream()
+                            .mapToLong(amount -> Math.max(amount, 0))
+                            .sum();
+            return new Sums(
+                    certain, indeterminate.size(), lowest, highest, reachable(lowest, highest, certain, indeterminate));
         }
 
         /** Computes the subset sums of the indeterminate adds, as offsets from {@code lowest}. */
-        private static @Nullable BitSet reachable(long lowest, long highest, long certain, List<Long> perhaps) {
-            if (highest - lowest > WIDEST) {
+        private static @Nullable BitSet reachable(long lowest, long highest, long certain, List<Long> indeterminate) {
+            if (highest - lowest > MAX_RANGE) {
                 return null;
             }
             BitSet sums = new BitSet();
             sums.set((int) (certain - lowest));
-            for (long amount : perhaps) {
+            for (long amount : indeterminate) {
                 BitSet more = (BitSet) sums.clone();
                 sums.stream().forEach(sum -> more.set((int) (sum + amount)));
                 sums = more;
@@ -128,17 +135,17 @@ public final class ConvergentCounter implements Checker {
             return sums;
         }
 
-        boolean allow(long value) {
+        boolean allows(long value) {
             return value >= lowest && value <= highest && (reachable == null || reachable.get((int) (value - lowest)));
         }
 
-        String words() {
+        String describe() {
             String acknowledged = "the acknowledged adds total " + certain;
             if (unknown == 0) {
                 return acknowledged;
             }
             boolean gaps = reachable != null && reachable.cardinality() <= highest - lowest;
-            return acknowledged + ", and with " + Amounts.count(unknown, "indeterminate add") + " the sum can be "
+            return acknowledged + ", and with " + Formats.count(unknown, "indeterminate add") + " the sum can be "
                     + (gaps ? "only some values " : "") + "from " + lowest + " to " + highest;
         }
     }

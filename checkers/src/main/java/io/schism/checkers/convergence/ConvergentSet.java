@@ -1,11 +1,11 @@
 package io.schism.checkers.convergence;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -36,14 +36,14 @@ public final class ConvergentSet implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME);
         Map<Object, Integer> known = firstKnown(history);
-        LastReads last = LastReads.of(history);
-        last.answered().forEach((process, position) -> {
-            Operation read = history.get(position);
+        FinalReads last = FinalReads.of(history);
+        last.succeeded().forEach((process, index) -> {
+            Operation read = history.get(index);
             Set<Object> seen = new HashSet<>(read.value() instanceof List<?> list ? list : List.of());
             known.forEach((element, since) -> {
-                if (!seen.contains(element) && since < history.pairOf(position)) {
+                if (!seen.contains(element) && since < history.pairOf(index)) {
                     Operation before = history.get(since);
                     findings.add(
                             "missing",
@@ -54,7 +54,7 @@ public final class ConvergentSet implements Checker {
                             List.of(
                                     history.get(history.pairOf(since)),
                                     before.f().equals("add") ? before : ShortRead.of(before, element),
-                                    history.get(history.pairOf(position)),
+                                    history.get(history.pairOf(index)),
                                     ShortRead.of(read, element)),
                             Map.of("element", element));
                 }
@@ -62,12 +62,14 @@ public final class ConvergentSet implements Checker {
         });
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("elements", (long) known.size());
-        details.put("lastReads", (long) last.answered().size());
+        details.put("lastReads", (long) last.succeeded().size());
         return findings.result(
                 details,
-                last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing(history, "the set") : null,
-                Amounts.count(last.answered().size(), "final read") + " returned every previously known element; "
-                        + Amounts.count(known.size(), "element") + " in total");
+                last.succeeded().isEmpty() || !last.unsuccessful().isEmpty()
+                        ? last.unknownReason(history, "the set")
+                        : null,
+                Formats.count(last.succeeded().size(), "final read") + " returned every previously known element; "
+                        + Formats.count(known.size(), "element") + " in total");
     }
 
     /** Returns all elements that were acknowledged or read. */

@@ -1,11 +1,11 @@
 package io.schism.checkers.counter;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -51,12 +51,12 @@ public final class CounterBounds implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME);
         Map<@Nullable Object, Sums> counters = new HashMap<>();
         long reads = 0;
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
-            findings.foreign(history, i, OPERATIONS);
+            findings.unsupported(history, i, OPERATIONS);
             if (!operation.ofClient()) {
                 continue;
             }
@@ -74,70 +74,70 @@ public final class CounterBounds implements Checker {
         return findings.result(
                 details,
                 reads == 0 ? "no read of the counter succeeded" : null,
-                Amounts.count(reads, "read") + " stayed within bounds");
+                Formats.count(reads, "read") + " stayed within bounds");
     }
 
-    private static void add(History history, int position, Sums counter, Findings findings) {
-        Operation operation = history.get(position);
-        int pair = history.pairOf(position);
+    private static void add(History history, int index, Sums counter, ViolationCollector findings) {
+        Operation operation = history.get(index);
+        int pair = history.pairOf(index);
         boolean invocation = operation.type() == Operation.Type.INVOKE;
         if (pair != History.NONE
                 && (operation.type() == Operation.Type.FAIL || history.get(pair).type() == Operation.Type.FAIL)) {
             return;
         }
-        Object given = (invocation ? operation : history.get(pair)).value();
-        if (given != null && !(given instanceof Long)) {
+        Object argument = (invocation ? operation : history.get(pair)).value();
+        if (argument != null && !(argument instanceof Long)) {
             findings.undecidable(operation, "an add requires an integer, or null for 1");
             return;
         }
-        long amount = given instanceof Long number ? number : 1;
+        long amount = argument instanceof Long number ? number : 1;
         if (invocation) {
-            counter.begunUp += Math.max(amount, 0);
-            counter.begunDown += Math.min(amount, 0);
+            counter.invokedIncrements += Math.max(amount, 0);
+            counter.invokedDecrements += Math.min(amount, 0);
         }
         if (operation.type() == Operation.Type.OK) {
-            counter.doneUp += Math.max(amount, 0);
-            counter.doneDown += Math.min(amount, 0);
+            counter.acknowledgedIncrements += Math.max(amount, 0);
+            counter.acknowledgedDecrements += Math.min(amount, 0);
         }
     }
 
-    private static boolean read(History history, int position, Sums counter, Findings findings) {
-        Operation operation = history.get(position);
+    private static boolean read(History history, int index, Sums counter, ViolationCollector findings) {
+        Operation operation = history.get(index);
         if (operation.type() == Operation.Type.INVOKE) {
-            counter.readBegins(operation.process());
+            counter.readInvoked(operation.process());
             return false;
         }
-        Sums.Began began = counter.readEnds(operation.process());
+        Sums.ReadStart start = counter.readCompleted(operation.process());
         if (operation.type() != Operation.Type.OK) {
             return false;
         }
         if (operation.value() != null && !(operation.value() instanceof Long)) {
-            findings.unfit(operation, "a counter read must return an integer");
+            findings.malformed(operation, "a counter read must return an integer");
             return false;
         }
         long value = operation.value() instanceof Long number ? number : 0;
-        Bound lower = began.lower().plus(counter.begunDown);
-        Bound upper = began.upper().plus(counter.begunUp);
+        Bound lower = start.lower().plus(counter.invokedDecrements);
+        Bound upper = start.upper().plus(counter.invokedIncrements);
         if (value >= lower.value() && value <= upper.value()) {
-            counter.saw(value, position, began);
+            counter.recordRead(value, index, start);
             return true;
         }
         boolean tooLow = value < lower.value();
-        Bound broken = tooLow ? lower : upper;
-        List<Operation> shown = new ArrayList<>(List.of(history.get(history.pairOf(position)), operation));
-        if (broken.read() != History.NONE) {
-            shown.add(history.get(history.pairOf(broken.read())));
-            shown.add(history.get(broken.read()));
+        Bound violatedBound = tooLow ? lower : upper;
+        List<Operation> operations = new ArrayList<>(List.of(history.get(history.pairOf(index)), operation));
+        if (violatedBound.read() != History.NONE) {
+            operations.add(history.get(history.pairOf(violatedBound.read())));
+            operations.add(history.get(violatedBound.read()));
         }
         findings.add(
                 "out-of-bounds",
                 "Counter out of bounds: " + OperationLabel.of(operation) + " returned " + operation.value()
                         + ", expected "
-                        + (tooLow ? "at least " : "at most ") + broken.value()
-                        + (broken.read() == History.NONE
+                        + (tooLow ? "at least " : "at most ") + violatedBound.value()
+                        + (violatedBound.read() == History.NONE
                                 ? ""
-                                : " given the earlier " + OperationLabel.of(history.get(broken.read()))),
-                shown,
+                                : " given the earlier " + OperationLabel.of(history.get(violatedBound.read()))),
+                operations,
                 Map.of("value", value, "lower", lower.value(), "upper", upper.value()));
         return true;
     }
@@ -152,15 +152,15 @@ public final class CounterBounds implements Checker {
     /** The running sums for one counter, with increments and decrements kept separately. */
     private static final class Sums {
         private final long initial;
-        private final Map<Integer, Began> reading = new HashMap<>();
+        private final Map<Integer, ReadStart> pendingReads = new HashMap<>();
         /** The sum of the increments that may have been applied. */
-        private long begunUp;
+        private long invokedIncrements;
 
-        private long begunDown;
+        private long invokedDecrements;
         /** The sum of the acknowledged increments. */
-        private long doneUp;
+        private long acknowledgedIncrements;
 
-        private long doneDown;
+        private long acknowledgedDecrements;
         /**
          * The highest value of any earlier read, excluding the decrements acknowledged before that read was invoked.
          */
@@ -173,30 +173,30 @@ public final class CounterBounds implements Checker {
         }
 
         /** The bounds at a read's invocation. The adds invoked before its completion widen them. */
-        record Began(Bound lower, Bound upper, long doneUp, long doneDown) {}
+        record ReadStart(Bound lower, Bound upper, long acknowledgedIncrements, long acknowledgedDecrements) {}
 
-        void readBegins(int process) {
-            Bound lower = new Bound(initial + doneUp, History.NONE);
-            Bound upper = new Bound(initial + doneDown, History.NONE);
-            reading.put(
+        void readInvoked(int process) {
+            Bound lower = new Bound(initial + acknowledgedIncrements, History.NONE);
+            Bound upper = new Bound(initial + acknowledgedDecrements, History.NONE);
+            pendingReads.put(
                     process,
-                    new Began(
+                    new ReadStart(
                             floor != null && floor.value() > lower.value() ? floor : lower,
                             ceiling != null && ceiling.value() < upper.value() ? ceiling : upper,
-                            doneUp,
-                            doneDown));
+                            acknowledgedIncrements,
+                            acknowledgedDecrements));
         }
 
-        Began readEnds(int process) {
-            return Objects.requireNonNull(reading.remove(process), "a read ends that did not begin");
+        ReadStart readCompleted(int process) {
+            return Objects.requireNonNull(pendingReads.remove(process), "a read ends that did not begin");
         }
 
-        void saw(long value, int position, Began began) {
-            if (floor == null || value - began.doneDown() > floor.value()) {
-                floor = new Bound(value - began.doneDown(), position);
+        void recordRead(long value, int index, ReadStart start) {
+            if (floor == null || value - start.acknowledgedDecrements() > floor.value()) {
+                floor = new Bound(value - start.acknowledgedDecrements(), index);
             }
-            if (ceiling == null || value - began.doneUp() < ceiling.value()) {
-                ceiling = new Bound(value - began.doneUp(), position);
+            if (ceiling == null || value - start.acknowledgedIncrements() < ceiling.value()) {
+                ceiling = new Bound(value - start.acknowledgedIncrements(), index);
             }
         }
     }

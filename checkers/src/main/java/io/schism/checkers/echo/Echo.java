@@ -1,11 +1,11 @@
 package io.schism.checkers.echo;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -31,29 +31,29 @@ public final class Echo implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        long answered = 0;
+        ViolationCollector findings = new ViolationCollector(NAME);
+        long responses = 0;
         for (int i = 0; i < history.size(); i++) {
-            Operation answer = history.get(i);
-            if (!answer.ofClient() || !answer.f().equals("echo") || answer.type() != Operation.Type.OK) {
+            Operation response = history.get(i);
+            if (!response.ofClient() || !response.f().equals("echo") || response.type() != Operation.Type.OK) {
                 continue;
             }
-            answered++;
+            responses++;
             Operation request = history.get(history.pairOf(i));
-            if (!Objects.equals(request.value(), answer.value())) {
+            if (!Objects.equals(request.value(), response.value())) {
                 findings.add(
                         "wrong-echo",
-                        "Wrong echo: " + OperationLabel.of(answer) + " returned " + Literal.of(answer.value())
+                        "Wrong echo: " + OperationLabel.of(response) + " returned " + Literal.of(response.value())
                                 + ", expected " + Literal.of(request.value()),
-                        List.of(request, answer),
+                        List.of(request, response),
                         Map.of());
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("responses", answered);
+        details.put("responses", responses);
         return findings.result(
                 details,
-                answered == 0 ? "no echo request succeeded" : null,
-                Amounts.count(answered, "response") + " echoed the request");
+                responses == 0 ? "no echo request succeeded" : null,
+                Formats.count(responses, "response") + " echoed the request");
     }
 }

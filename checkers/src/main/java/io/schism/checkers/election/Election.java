@@ -1,10 +1,10 @@
 package io.schism.checkers.election;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.HashMap;
@@ -38,32 +38,33 @@ public final class Election implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME);
         Map<Term, Map<Object, Integer>> leaders = new HashMap<>();
-        Map<Voter, NavigableMap<Integer, Long>> risen = new HashMap<>();
+        Map<Voter, NavigableMap<Integer, Long>> highestTerms = new HashMap<>();
         Set<Object> allLeaders = new HashSet<>();
         long observations = 0;
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             Long term = operation.ofClient() && operation.type() == Operation.Type.OK ? term(operation) : null;
-            if (term == null || !(operation.value() instanceof Map<?, ?> seen)) {
+            if (term == null || !(operation.value() instanceof Map<?, ?> observation)) {
                 continue;
             }
             observations++;
-            Object leader = seen.get("leader");
+            Object leader = observation.get("leader");
             if (leader != null) {
                 allLeaders.add(leader);
-                leads(
+                checkSingleLeader(
                         history,
                         i,
                         leader,
                         leaders.computeIfAbsent(new Term(operation.key(), term), key -> new LinkedHashMap<>()),
                         findings);
             }
-            Object node = seen.get("node");
+            Object node = observation.get("node");
             if (node != null) {
                 Voter voter = new Voter(operation.key(), node);
-                grows(history, i, term, voter, risen.computeIfAbsent(voter, key -> new TreeMap<>()), findings);
+                checkTermOrder(
+                        history, i, term, voter, highestTerms.computeIfAbsent(voter, key -> new TreeMap<>()), findings);
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -73,43 +74,43 @@ public final class Election implements Checker {
         return findings.result(
                 details,
                 leaders.isEmpty() ? "no leader was observed" : null,
-                "one leader per term in " + Amounts.count(leaders.size(), "term") + ", and no term decreased");
+                "one leader per term in " + Formats.count(leaders.size(), "term") + ", and no term decreased");
     }
 
-    private static void leads(
-            History history, int position, Object leader, Map<Object, Integer> known, Findings findings) {
-        if (known.putIfAbsent(leader, position) == null && known.size() > 1) {
+    private static void checkSingleLeader(
+            History history, int index, Object leader, Map<Object, Integer> known, ViolationCollector findings) {
+        if (known.putIfAbsent(leader, index) == null && known.size() > 1) {
             int first = known.values().iterator().next();
             Object other = known.keySet().iterator().next();
             findings.add(
                     "two-leaders",
-                    "Two leaders in term " + term(history.get(position)) + ": " + other + " and " + leader,
-                    both(history, first, position),
+                    "Two leaders in term " + term(history.get(index)) + ": " + other + " and " + leader,
+                    evidence(history, first, index),
                     Map.of("leaders", List.copyOf(known.keySet())));
         }
     }
 
-    private static void grows(
+    private static void checkTermOrder(
             History history,
-            int position,
+            int index,
             long term,
             Voter voter,
-            NavigableMap<Integer, Long> risen,
-            Findings findings) {
+            NavigableMap<Integer, Long> highestTerms,
+            ViolationCollector findings) {
         // Compare with the highest term returned before this call was invoked. Concurrent calls do not count.
-        Map.Entry<Integer, Long> before = risen.floorEntry(history.pairOf(position));
+        Map.Entry<Integer, Long> before = highestTerms.floorEntry(history.pairOf(index));
         if (before != null && term < before.getValue()) {
             findings.add(
                     "term-decreased",
                     "Term decreased: " + voter.node() + " reported term " + term
-                            + Amounts.at(history.get(position).time()) + ", but had already reported term "
+                            + Formats.at(history.get(index).time()) + ", but had already reported term "
                             + before.getValue()
-                            + Amounts.at(history.get(before.getKey()).time()),
-                    both(history, before.getKey(), position),
+                            + Formats.at(history.get(before.getKey()).time()),
+                    evidence(history, before.getKey(), index),
                     Map.of());
         }
-        if (risen.isEmpty() || term > risen.lastEntry().getValue()) {
-            risen.put(position, term);
+        if (highestTerms.isEmpty() || term > highestTerms.lastEntry().getValue()) {
+            highestTerms.put(index, term);
         }
     }
 
@@ -117,7 +118,7 @@ public final class Election implements Checker {
         return operation.value() instanceof Map<?, ?> map && map.get("term") instanceof Long term ? term : null;
     }
 
-    private static List<Operation> both(History history, int one, int other) {
+    private static List<Operation> evidence(History history, int one, int other) {
         return List.of(
                 history.get(history.pairOf(one)),
                 history.get(one),

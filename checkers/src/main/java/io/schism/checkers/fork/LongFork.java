@@ -1,11 +1,11 @@
 package io.schism.checkers.fork;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -41,37 +41,38 @@ public final class LongFork implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        Map<String, Object> before = before(history);
-        Map<String, Object> tried = new HashMap<>();
-        Map<Ahead, Snapshot> seen = new HashMap<>();
+        ViolationCollector findings = new ViolationCollector(NAME);
+        Map<String, Object> initialValues = initialValues(history);
+        Map<String, Object> attemptedWrites = new HashMap<>();
+        Map<ObservedOrder, Snapshot> seen = new HashMap<>();
         Set<Set<String>> groups = new HashSet<>();
         long reads = 0;
         boolean anyWrite = false;
         boolean sawWrite = false;
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
-            findings.oneKey(operation);
+            findings.requireSingleKey(operation);
             if (!operation.ofClient() || !(operation.value() instanceof List<?> transaction)) {
                 continue;
             }
             if (operation.type() == Operation.Type.INVOKE) {
                 int pair = history.pairOf(i);
                 boolean failed = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
-                anyWrite |= write(operation, transaction, failed, tried, findings);
+                anyWrite |= write(operation, transaction, failed, attemptedWrites, findings);
                 continue;
             }
-            if (operation.type() != Operation.Type.OK || !readsAlone(transaction)) {
+            if (operation.type() != Operation.Type.OK || !isReadOnly(transaction)) {
                 continue;
             }
-            Snapshot snapshot = Snapshot.of(history.get(history.pairOf(i)), operation, transaction, before, findings);
+            Snapshot snapshot =
+                    Snapshot.of(history.get(history.pairOf(i)), operation, transaction, initialValues, findings);
             reads++;
             sawWrite |= snapshot.values().values().stream().anyMatch(Objects::nonNull);
             groups.add(snapshot.values().keySet());
             if (anyWrite) { // A history recorded without its writes has no unexpected values.
-                compare(snapshot, tried, findings);
+                findUnexpectedValues(snapshot, attemptedWrites, findings);
             }
-            look(snapshot, seen, findings);
+            findLongFork(snapshot, seen, findings);
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("reads", reads);
@@ -82,36 +83,36 @@ public final class LongFork implements Checker {
                 reads == 0
                         ? "no successful read of the form [\"r\", key, value] was found"
                         : sawWrite ? null : "no read observed a write, so the order of writes was not checked",
-                "no long fork in " + Amounts.count(reads, "read"));
+                "no long fork in " + Formats.count(reads, "read"));
     }
 
     /** Returns the non-null initial values by key: the only unwritten value of a key that was never read as null. */
-    private static Map<String, Object> before(History history) {
+    private static Map<String, Object> initialValues(History history) {
         Map<String, Set<@Nullable Object>> written = new HashMap<>();
         Map<String, Set<@Nullable Object>> read = new HashMap<>();
         for (Operation operation : history.operations()) {
             if (operation.ofClient() && operation.value() instanceof List<?> transaction) {
                 if (operation.type() == Operation.Type.INVOKE) {
                     collect("w", transaction, written);
-                } else if (operation.type() == Operation.Type.OK && readsAlone(transaction)) {
+                } else if (operation.type() == Operation.Type.OK && isReadOnly(transaction)) {
                     collect("r", transaction, read);
                 }
             }
         }
-        Map<String, Object> before = new HashMap<>();
+        Map<String, Object> initialValues = new HashMap<>();
         read.forEach((key, values) -> {
             values.removeAll(written.getOrDefault(key, Set.of()));
             Object only = values.size() == 1 ? values.iterator().next() : null;
             if (only != null && !written.isEmpty()) {
-                before.put(key, only);
+                initialValues.put(key, only);
             }
         });
-        return before;
+        return initialValues;
     }
 
     private static void collect(String f, List<?> transaction, Map<String, Set<@Nullable Object>> values) {
         for (Object step : transaction) {
-            if (is(f, step)) {
+            if (isMicroOperation(f, step)) {
                 List<?> parts = (List<?>) step;
                 values.computeIfAbsent(String.valueOf(parts.get(1)), key -> new HashSet<>())
                         .add(parts.get(2));
@@ -120,7 +121,7 @@ public final class LongFork implements Checker {
     }
 
     /** A read observed the write of {@code key} but not the write of {@code missing}. */
-    private record Ahead(String key, String missing) {}
+    private record ObservedOrder(String key, String missing) {}
 
     /** The values that a read-only transaction returned, by key; null for the initial value. */
     private record Snapshot(Operation invocation, Operation completion, Map<String, @Nullable Object> values) {
@@ -128,51 +129,56 @@ public final class LongFork implements Checker {
                 Operation invocation,
                 Operation completion,
                 List<?> transaction,
-                Map<String, Object> before,
-                Findings findings) {
+                Map<String, Object> initialValues,
+                ViolationCollector findings) {
             Map<String, @Nullable Object> values = new LinkedHashMap<>();
             for (Object step : transaction) {
                 List<?> read = (List<?>) step;
                 String key = String.valueOf(read.get(1));
                 if (values.containsKey(key)) {
-                    findings.unfit(completion, "key " + key + " is read twice; read each key once per transaction");
+                    findings.malformed(completion, "key " + key + " is read twice; read each key once per transaction");
                 }
-                values.put(key, Objects.equals(read.get(2), before.get(key)) ? null : read.get(2));
+                values.put(key, Objects.equals(read.get(2), initialValues.get(key)) ? null : read.get(2));
             }
             return new Snapshot(invocation, completion, values);
         }
     }
 
-    private static boolean readsAlone(List<?> transaction) {
-        return !transaction.isEmpty() && transaction.stream().allMatch(step -> is("r", step));
+    private static boolean isReadOnly(List<?> transaction) {
+        return !transaction.isEmpty() && transaction.stream().allMatch(step -> isMicroOperation("r", step));
     }
 
-    private static boolean is(String f, Object step) {
+    private static boolean isMicroOperation(String f, Object step) {
         return step instanceof List<?> parts && parts.size() == 3 && f.equals(parts.get(0));
     }
 
     /** Records the value written to each key unless the transaction failed. Returns whether the transaction writes. */
     private static boolean write(
-            Operation invocation, List<?> transaction, boolean failed, Map<String, Object> tried, Findings findings) {
+            Operation invocation,
+            List<?> transaction,
+            boolean failed,
+            Map<String, Object> attemptedWrites,
+            ViolationCollector findings) {
         boolean writes = false;
         for (Object step : transaction) {
-            if (!is("w", step)) {
+            if (!isMicroOperation("w", step)) {
                 continue;
             }
             writes = true;
             List<?> write = (List<?>) step;
             if (write.get(2) == null) {
                 findings.undecidable(invocation, "a write requires a non-null value");
-            } else if (!failed && tried.putIfAbsent(String.valueOf(write.get(1)), write.get(2)) != null) {
+            } else if (!failed && attemptedWrites.putIfAbsent(String.valueOf(write.get(1)), write.get(2)) != null) {
                 findings.undecidable(invocation, "key " + write.get(1) + " is written twice; write each key once");
             }
         }
         return writes;
     }
 
-    private static void compare(Snapshot snapshot, Map<String, Object> tried, Findings findings) {
+    private static void findUnexpectedValues(
+            Snapshot snapshot, Map<String, Object> attemptedWrites, ViolationCollector findings) {
         snapshot.values().forEach((key, value) -> {
-            if (value != null && !value.equals(tried.get(key))) {
+            if (value != null && !value.equals(attemptedWrites.get(key))) {
                 findings.add(
                         "unexpected-value",
                         "Unexpected value: " + OperationLabel.of(snapshot.completion()) + " returned "
@@ -185,35 +191,36 @@ public final class LongFork implements Checker {
     }
 
     /** Compares a read with all earlier reads, and reports at most one long fork for it. */
-    private static void look(Snapshot snapshot, Map<Ahead, Snapshot> seen, Findings findings) {
+    private static void findLongFork(
+            Snapshot snapshot, Map<ObservedOrder, Snapshot> seen, ViolationCollector findings) {
         boolean reported = false;
-        for (Map.Entry<String, @Nullable Object> there : snapshot.values().entrySet()) {
-            if (there.getValue() == null) {
+        for (Map.Entry<String, @Nullable Object> observed : snapshot.values().entrySet()) {
+            if (observed.getValue() == null) {
                 continue;
             }
             for (Map.Entry<String, @Nullable Object> missing : snapshot.values().entrySet()) {
                 if (missing.getValue() != null) {
                     continue;
                 }
-                Ahead ahead = new Ahead(there.getKey(), missing.getKey());
-                seen.putIfAbsent(ahead, snapshot);
-                Snapshot other = seen.get(new Ahead(ahead.missing(), ahead.key()));
+                ObservedOrder order = new ObservedOrder(observed.getKey(), missing.getKey());
+                seen.putIfAbsent(order, snapshot);
+                Snapshot other = seen.get(new ObservedOrder(order.missing(), order.key()));
                 if (other != null && !reported) {
-                    report(other, snapshot, ahead, findings);
+                    report(other, snapshot, order, findings);
                     reported = true;
                 }
             }
         }
     }
 
-    private static void report(Snapshot one, Snapshot other, Ahead ahead, Findings findings) {
+    private static void report(Snapshot one, Snapshot other, ObservedOrder order, ViolationCollector findings) {
         findings.add(
                 "long-fork",
-                "Long fork: " + OperationLabel.of(one.completion()) + " observed the write of " + ahead.missing()
+                "Long fork: " + OperationLabel.of(one.completion()) + " observed the write of " + order.missing()
                         + " but not "
-                        + ahead.key() + ", while " + OperationLabel.of(other.completion()) + " observed " + ahead.key()
-                        + " but not " + ahead.missing(),
+                        + order.key() + ", while " + OperationLabel.of(other.completion()) + " observed " + order.key()
+                        + " but not " + order.missing(),
                 List.of(one.invocation(), one.completion(), other.invocation(), other.completion()),
-                Map.of("keys", List.of(ahead.missing(), ahead.key())));
+                Map.of("keys", List.of(order.missing(), order.key())));
     }
 }

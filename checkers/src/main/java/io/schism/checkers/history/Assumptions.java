@@ -12,12 +12,12 @@ final class Assumptions {
     private @Nullable Object initial;
     private boolean realTime = true;
 
-    void note(String sentence) {
-        notes.add(sentence);
+    void note(String message) {
+        notes.add(message);
     }
 
     /** Records why no verdict can be trusted. The first reason is kept. */
-    void ambiguous(String reason) {
+    void markAmbiguous(String reason) {
         if (ambiguity == null) {
             ambiguity = reason;
         }
@@ -31,7 +31,7 @@ final class Assumptions {
         realTime = false;
     }
 
-    RecordedHistory about(History history, Optional<String> dropped) {
+    RecordedHistory toRecordedHistory(History history, Optional<String> dropped) {
         return new RecordedHistory(history, dropped, notes, Optional.ofNullable(ambiguity), initial, realTime);
     }
 }

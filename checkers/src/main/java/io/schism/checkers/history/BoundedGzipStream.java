@@ -14,7 +14,7 @@ public final class BoundedGzipStream extends GZIPInputStream {
     private static final int MAX_RATIO = 500;
 
     /** The number of decompressed bytes that are allowed at any ratio. */
-    private static final long GRACE = 4 << 20;
+    private static final long GRACE_BYTES = 4 << 20;
 
     private final String name;
     private final long limit;
@@ -40,15 +40,15 @@ public final class BoundedGzipStream extends GZIPInputStream {
         int count = super.read(buffer, offset, length);
         total += Math.max(0, count);
         if (total > limit) {
-            throw refusal(String.format(Locale.ROOT, "more than the heap (%,d MB)", limit >> 20));
+            throw limitExceeded(String.format(Locale.ROOT, "more than the heap (%,d MB)", limit >> 20));
         }
-        if (count > 0 && inf.getBytesWritten() > Math.max(GRACE, MAX_RATIO * inf.getBytesRead())) {
-            throw refusal("more than " + MAX_RATIO + " times its size");
+        if (count > 0 && inf.getBytesWritten() > Math.max(GRACE_BYTES, MAX_RATIO * inf.getBytesRead())) {
+            throw limitExceeded("more than " + MAX_RATIO + " times its size");
         }
         return count;
     }
 
-    private MalformedHistoryException refusal(String size) {
+    private MalformedHistoryException limitExceeded(String size) {
         return new MalformedHistoryException(
                 name + " decompresses to " + size + "; if you trust the file, decompress it first");
     }

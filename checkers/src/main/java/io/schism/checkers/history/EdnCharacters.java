@@ -9,7 +9,7 @@ abstract class EdnCharacters {
     /** Returned by {@link EdnParser#peek} at the end of the input. */
     static final int END = -1;
 
-    static final int LONGEST = 1 << 26;
+    static final int MAX_TOKEN_LENGTH = 1 << 26;
     static final String TOO_LONG = "longer than 67 million characters; is this a history?";
     static final String BRACKETS = "()[]{}";
 
@@ -22,7 +22,7 @@ abstract class EdnCharacters {
 
     long line = 1;
     /** The number of characters that precede the buffer. */
-    long before;
+    long bufferOffset;
     /** The number of characters that precede the current line. */
     long lineStart;
 
@@ -44,11 +44,11 @@ abstract class EdnCharacters {
 
     /** Returns the 1-based column of the next character. */
     long column() {
-        return before + position - lineStart + 1;
+        return bufferOffset + position - lineStart + 1;
     }
 
     /** Consumes the character that {@link EdnParser#peek} returned. */
-    void take() {
+    void consume() {
         position++;
     }
 
@@ -68,12 +68,12 @@ abstract class EdnCharacters {
         operationColumn = column();
     }
 
-    MalformedHistoryException broken(String why) {
+    MalformedHistoryException syntaxError(String problem) {
         return MalformedHistoryException.at(
                 name,
                 line,
                 column(),
-                "invalid EDN: " + why
+                "invalid EDN: " + problem
                         + (operationLine == 0
                                 ? ""
                                 : "; the malformed operation begins at line " + operationLine + ", column "
@@ -92,22 +92,22 @@ abstract class EdnCharacters {
         while (true) {
             if (end == limit) {
                 int length = end - position;
-                if (length >= LONGEST) {
-                    throw broken("a value is " + TOO_LONG);
+                if (length >= MAX_TOKEN_LENGTH) {
+                    throw syntaxError("a value is " + TOO_LONG);
                 }
                 if (!fill(position)) {
                     return length;
                 }
                 end = position + length;
             }
-            if (ends(buffer[end])) {
+            if (isDelimiter(buffer[end])) {
                 return end - position;
             }
             end++;
         }
     }
 
-    static boolean ends(char next) {
+    static boolean isDelimiter(char next) {
         return next <= ' '
                 || next == ','
                 || next == '"'
@@ -116,13 +116,13 @@ abstract class EdnCharacters {
                 || (next > 127 && Character.isWhitespace(next));
     }
 
-    static boolean digit(char next) {
+    static boolean isDigit(char next) {
         return next >= '0' && next <= '9';
     }
 
-    char next(String inside) throws IOException {
+    char next(String context) throws IOException {
         if (position == limit && !fill(position)) {
-            throw broken("unexpected end of input inside " + inside);
+            throw syntaxError("unexpected end of input inside " + context);
         }
         char next = buffer[position++];
         if (next == '\n') {
@@ -131,9 +131,9 @@ abstract class EdnCharacters {
         return next;
     }
 
-    int ahead(int places) throws IOException {
-        return position + places < limit || (fill(position) && position + places < limit)
-                ? buffer[position + places]
+    int lookAhead(int offset) throws IOException {
+        return position + offset < limit || (fill(position) && position + offset < limit)
+                ? buffer[position + offset]
                 : END;
     }
 
@@ -148,7 +148,7 @@ abstract class EdnCharacters {
 
     void newLine() {
         line++;
-        lineStart = before + position;
+        lineStart = bufferOffset + position;
     }
 
     /**
@@ -156,16 +156,16 @@ abstract class EdnCharacters {
      * Returns false at the end of the input.
      */
     boolean fill(int from) throws IOException {
-        int kept = limit - from;
-        if (kept == buffer.length) {
-            buffer = Arrays.copyOf(buffer, kept * 2);
+        int retainedLength = limit - from;
+        if (retainedLength == buffer.length) {
+            buffer = Arrays.copyOf(buffer, retainedLength * 2);
         } else {
-            System.arraycopy(buffer, from, buffer, 0, kept);
+            System.arraycopy(buffer, from, buffer, 0, retainedLength);
         }
-        before += from;
+        bufferOffset += from;
         position = 0;
-        limit = kept;
-        int count = reader.read(buffer, kept, buffer.length - kept);
+        limit = retainedLength;
+        int count = reader.read(buffer, retainedLength, buffer.length - retainedLength);
         limit += Math.max(count, 0);
         return count > 0;
     }

@@ -18,29 +18,29 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Real histories contain much invalid EDN, mostly in fields that no checker uses: {@code :50ms}, {@code #object[…]},
  * lambda names. The parser therefore only requires balanced brackets and quotes. It reports other problems through
- * {@link #complaint}, and the caller decides whether the value matters. Not thread-safe.
+ * {@link #problem}, and the caller decides whether the value matters. Not thread-safe.
  */
 final class EdnParser extends EdnCharacters {
     /** The character that the reader must substitute for invalid UTF-8. It never occurs in valid text. */
-    static final char NO_UTF8 = '\uFDD0';
+    static final char INVALID_UTF8_MARKER = '\uFDD0';
 
-    private static final String NOT_UTF8 = "a string contains invalid UTF-8; convert the file";
-    private static final int DEEPEST = 500;
+    private static final String INVALID_UTF8_MESSAGE = "a string contains invalid UTF-8; convert the file";
+    private static final int MAX_DEPTH = 500;
 
     /** Matches the output of the default {@code Object.toString}, such as {@code clojure.lang.LazySeq@1f}. */
-    private static final Pattern LOST = Pattern.compile("[\\w.$/\\[;-]+@[0-9a-f]+");
+    private static final Pattern OBJECT_REFERENCE = Pattern.compile("[\\w.$/\\[;-]+@[0-9a-f]+");
 
     private static final Map<String, String> CHARACTERS =
             Map.of("newline", "\n", "space", " ", "tab", "\t", "return", "\r", "backspace", "\b", "formfeed", "\f");
 
     private int depth;
-    private @Nullable String complaint;
+    private @Nullable String problem;
 
     /**
      * Creates a parser.
      *
      * @param name the name of the input in error messages
-     * @param reader the input, with {@link #NO_UTF8} in place of invalid UTF-8
+     * @param reader the input, with {@link #INVALID_UTF8_MARKER} in place of invalid UTF-8
      */
     EdnParser(String name, Reader reader) {
         this(name, reader, new Interner(), new char[1 << 16]);
@@ -51,19 +51,19 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Returns a parser for part of a line that shares this parser's interned strings and numbers. */
-    EdnParser of(String text, long inLine, long fromColumn) {
+    EdnParser of(String text, long startLine, long startColumn) {
         EdnParser part =
                 new EdnParser(name, new StringReader(text), interner, new char[Math.max(16, text.length() + 1)]);
-        part.line = inLine;
-        part.lineStart = 1 - fromColumn;
+        part.line = startLine;
+        part.lineStart = 1 - startColumn;
         return part;
     }
 
     /** Returns and clears the problem found in the values read since the last call, or returns null. */
-    @Nullable String complaint() {
-        String given = complaint;
-        complaint = null;
-        return given;
+    @Nullable String problem() {
+        String pendingProblem = problem;
+        problem = null;
+        return pendingProblem;
     }
 
     /**
@@ -81,9 +81,9 @@ final class EdnParser extends EdnCharacters {
                 newLine();
             } else if (next <= ' ' || next == ',' || next == '\uFEFF' || (next > 127 && Character.isWhitespace(next))) {
                 position++;
-            } else if (next == ';' || (next == '#' && ahead(1) == '!')) {
+            } else if (next == ';' || (next == '#' && lookAhead(1) == '!')) {
                 skipLine();
-            } else if (next == '#' && ahead(1) == '_') {
+            } else if (next == '#' && lookAhead(1) == '_') {
                 position += 2;
                 skip();
             } else {
@@ -93,9 +93,9 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Behaves like {@link #peek}, but also skips tags and metadata. */
-    int untagged() throws IOException {
+    int peekUntagged() throws IOException {
         int next = peek();
-        while (next == '^' || (next == '#' && ahead(1) != '{')) {
+        while (next == '^' || (next == '#' && lookAhead(1) != '{')) {
             position++;
             if (next == '^') {
                 skip();
@@ -109,27 +109,27 @@ final class EdnParser extends EdnCharacters {
 
     /** Skips a value and ignores any problems in it. */
     private void skip() throws IOException {
-        String before = complaint;
+        String previousProblem = problem;
         value();
-        complaint = before;
+        problem = previousProblem;
     }
 
     /** Reads the next value, which must exist. */
     @Nullable Object value() throws IOException {
-        if (++depth > DEEPEST) {
-            throw broken("nesting is deeper than " + DEEPEST + " levels; a closing bracket is probably missing");
+        if (++depth > MAX_DEPTH) {
+            throw syntaxError("nesting is deeper than " + MAX_DEPTH + " levels; a closing bracket is probably missing");
         }
         int first = peek();
         Object value =
                 switch (first) {
-                    case END -> throw broken("unexpected end of input, expected a value");
+                    case END -> throw syntaxError("unexpected end of input, expected a value");
                     case '"' -> text();
                     case '[' -> list(']');
                     case '(' -> list(')');
                     case '{' -> map("");
-                    case ']', ')', '}' -> throw broken("'" + (char) first + "' has no matching opening bracket");
+                    case ']', ')', '}' -> throw syntaxError("'" + (char) first + "' has no matching opening bracket");
                     case '\\' -> character();
-                    case '#' -> dispatched();
+                    case '#' -> readDispatchForm();
                     case '^' -> {
                         position++;
                         skip(); // metadata
@@ -145,8 +145,8 @@ final class EdnParser extends EdnCharacters {
         return value;
     }
 
-    private @Nullable Object dispatched() throws IOException {
-        int second = ahead(1);
+    private @Nullable Object readDispatchForm() throws IOException {
+        int second = lookAhead(1);
         position++;
         switch (second) {
             case '{' -> {
@@ -157,7 +157,7 @@ final class EdnParser extends EdnCharacters {
                 return value();
             }
             case '<' -> {
-                return unreadable();
+                return readUnreadableForm();
             }
             case '#' -> { // ##Inf, ##-Inf, ##NaN
                 position++;
@@ -171,14 +171,14 @@ final class EdnParser extends EdnCharacters {
                 String tag = token();
                 Object value = value();
                 return tag.equals("object") && value instanceof List<?> parts && !parts.isEmpty()
-                        ? printed(String.valueOf(parts.get(parts.size() - 1)))
+                        ? checkObjectReference(String.valueOf(parts.get(parts.size() - 1)))
                         : value;
             }
         }
     }
 
     /** Reads an object as printed by old Clojure versions: {@code #<Atom@1f: 7>}. */
-    private String unreadable() throws IOException {
+    private String readUnreadableForm() throws IOException {
         StringBuilder text = new StringBuilder();
         int open = 0;
         do {
@@ -186,12 +186,12 @@ final class EdnParser extends EdnCharacters {
             open += next == '<' ? 1 : next == '>' ? -1 : 0;
             text.append(next);
         } while (open > 0);
-        return printed(text.substring(1, text.length() - 1));
+        return checkObjectReference(text.substring(1, text.length() - 1));
     }
 
-    private String printed(String text) {
-        if (LOST.matcher(text).matches()) {
-            complain("the value was printed as the object reference " + MalformedHistoryException.shown(text)
+    private String checkObjectReference(String text) {
+        if (OBJECT_REFERENCE.matcher(text).matches()) {
+            recordProblem("the value was printed as the object reference " + MalformedHistoryException.abbreviate(text)
                     + "; record its contents instead");
         }
         return text;
@@ -211,24 +211,24 @@ final class EdnParser extends EdnCharacters {
 
     private List<@Nullable Object> elements(char end) throws IOException {
         List<@Nullable Object> elements = new ArrayList<>(4);
-        while (!closes(end)) {
+        while (!consumeClosingBracket(end)) {
             elements.add(value());
         }
         return elements;
     }
 
     /** Consumes the closing bracket of a list, set or map if it comes next, and returns whether it did. */
-    boolean closes(char end) throws IOException {
+    boolean consumeClosingBracket(char end) throws IOException {
         int next = peek();
         if (next == end) {
             position++;
             return true;
         }
         if (next == END) {
-            throw broken("unexpected end of input, expected '" + end + "'");
+            throw syntaxError("unexpected end of input, expected '" + end + "'");
         }
         if (next == ']' || next == ')' || next == '}') {
-            throw broken("expected '" + end + "' but found '" + (char) next + "'");
+            throw syntaxError("expected '" + end + "' but found '" + (char) next + "'");
         }
         return false;
     }
@@ -244,14 +244,15 @@ final class EdnParser extends EdnCharacters {
     private Object map(String namespace) throws IOException {
         position++;
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
-        while (!closes('}')) {
+        while (!consumeClosingBracket('}')) {
             String key = key();
             if (!namespace.isEmpty() && key.indexOf('/') < 0) {
                 key = namespace + "/" + key;
             }
             Object value = valueOf(key);
             if (map.containsKey(key)) {
-                complain("duplicate map key " + MalformedHistoryException.shown(key) + "; remove one of the entries");
+                recordProblem("duplicate map key " + MalformedHistoryException.abbreviate(key)
+                        + "; remove one of the entries");
             }
             map.put(key, value);
         }
@@ -267,7 +268,7 @@ final class EdnParser extends EdnCharacters {
     /** Reads the value of the given map key. */
     @Nullable Object valueOf(String key) throws IOException {
         if (peek() == '}') {
-            throw broken("map key " + MalformedHistoryException.shown(key) + " has no value; add one");
+            throw syntaxError("map key " + MalformedHistoryException.abbreviate(key) + " has no value; add one");
         }
         return value();
     }
@@ -279,8 +280,8 @@ final class EdnParser extends EdnCharacters {
             if (end == limit) {
                 int length = end - start;
                 position = start;
-                if (length >= LONGEST || !fill(start)) {
-                    throw broken("unterminated string; add the closing quote");
+                if (length >= MAX_TOKEN_LENGTH || !fill(start)) {
+                    throw syntaxError("unterminated string; add the closing quote");
                 }
                 start = position;
                 end = start + length;
@@ -290,13 +291,13 @@ final class EdnParser extends EdnCharacters {
                 break;
             }
             if (next == '\\') {
-                return escaped(start, end);
+                return readEscapedString(start, end);
             }
             if (next == '\n') {
                 line++;
-                lineStart = before + end + 1;
-            } else if (next == NO_UTF8) {
-                complain(NOT_UTF8);
+                lineStart = bufferOffset + end + 1;
+            } else if (next == INVALID_UTF8_MARKER) {
+                recordProblem(INVALID_UTF8_MESSAGE);
             }
             end++;
         }
@@ -305,12 +306,12 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Reads the rest of a string, starting at its first backslash. */
-    private String escaped(int start, int backslash) throws IOException {
+    private String readEscapedString(int start, int backslash) throws IOException {
         StringBuilder text = new StringBuilder().append(buffer, start, backslash - start);
         position = backslash;
         for (char next = next("a string"); next != '"'; next = next("a string")) {
-            if (text.length() > LONGEST) {
-                throw broken("unterminated string; add the closing quote");
+            if (text.length() > MAX_TOKEN_LENGTH) {
+                throw syntaxError("unterminated string; add the closing quote");
             }
             if (next != '\\') {
                 text.append(next);
@@ -328,8 +329,8 @@ final class EdnParser extends EdnCharacters {
                 default -> text.append('\\').append(escape); // a regular expression
             }
         }
-        if (text.indexOf(String.valueOf(NO_UTF8)) >= 0) {
-            complain(NOT_UTF8);
+        if (text.indexOf(String.valueOf(INVALID_UTF8_MARKER)) >= 0) {
+            recordProblem(INVALID_UTF8_MESSAGE);
         }
         return interner.string(text.toString());
     }
@@ -339,7 +340,7 @@ final class EdnParser extends EdnCharacters {
         for (int i = 0; i < 4; i++) {
             int digit = Character.digit(next("a string"), 16);
             if (digit < 0) {
-                throw broken("\\u needs four hexadecimal digits");
+                throw syntaxError("\\u needs four hexadecimal digits");
             }
             code = code * 16 + digit;
         }
@@ -349,7 +350,7 @@ final class EdnParser extends EdnCharacters {
     private String character() throws IOException {
         position++;
         char first = next("a character");
-        if ((position == limit && !fill(position)) || ends(buffer[position])) {
+        if ((position == limit && !fill(position)) || isDelimiter(buffer[position])) {
             return String.valueOf(first);
         }
         String name = first + token();
@@ -368,27 +369,27 @@ final class EdnParser extends EdnCharacters {
             return interner.string(buffer, start + 1, length - 1);
         }
         boolean signed = length > 1 && (first == '-' || first == '+');
-        if (digit(buffer[start + (signed ? 1 : 0)])) {
+        if (isDigit(buffer[start + (signed ? 1 : 0)])) {
             return number(start, length, signed);
         }
-        String word = interner.string(buffer, start, length);
-        return switch (word) {
+        String symbol = interner.string(buffer, start, length);
+        return switch (symbol) {
             case "nil" -> null;
             case "true" -> true;
             case "false" -> false;
-            default -> word.indexOf('@') > 0 ? printed(word) : word;
+            default -> symbol.indexOf('@') > 0 ? checkObjectReference(symbol) : symbol;
         };
     }
 
     private Object number(int start, int length, boolean signed) {
         int end = start + length;
-        int place = signed ? start + 1 : start;
-        if (end - place <= 18) {
+        int cursor = signed ? start + 1 : start;
+        if (end - cursor <= 18) {
             long number = 0;
-            while (place < end && digit(buffer[place])) {
-                number = number * 10 + (buffer[place++] - '0');
+            while (cursor < end && isDigit(buffer[cursor])) {
+                number = number * 10 + (buffer[cursor++] - '0');
             }
-            if (place == end || (place == end - 1 && buffer[place] == 'N')) {
+            if (cursor == end || (cursor == end - 1 && buffer[cursor] == 'N')) {
                 return interner.integer(buffer[start] == '-' ? -number : number);
             }
         }
@@ -408,14 +409,14 @@ final class EdnParser extends EdnCharacters {
             return OperationJson.Values.exact(text.replace("M", ""));
         }
         if (!text.matches("[+-]?\\d+/\\d+")) {
-            complain("'" + MalformedHistoryException.shown(text) + "' is not a number");
+            recordProblem("'" + MalformedHistoryException.abbreviate(text) + "' is not a number");
         }
         return interner.string(text);
     }
 
-    private void complain(String what) {
-        if (complaint == null) {
-            complaint = what;
+    private void recordProblem(String message) {
+        if (problem == null) {
+            problem = message;
         }
     }
 }

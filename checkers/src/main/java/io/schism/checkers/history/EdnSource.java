@@ -11,12 +11,12 @@ final class EdnSource implements OperationSource {
     private final String name;
     private final EdnParser parser;
     private final OperationFields fields;
-    private boolean begun;
+    private boolean started;
     /** The closing bracket of the enclosing vector or list, or 0 if the operations are top-level maps. */
-    private char end;
+    private char closingBracket;
 
     private boolean ended;
-    private long position;
+    private long nextIndex;
 
     EdnSource(String name, Reader in, OperationFields fields) {
         this.name = name;
@@ -34,7 +34,7 @@ final class EdnSource implements OperationSource {
         if (ended) {
             return null;
         }
-        int first = begun ? parser.untagged() : begin();
+        int first = started ? parser.peekUntagged() : begin();
         long line = parser.line();
         long column = parser.column();
         if (atEnd(first, line, column)) {
@@ -49,33 +49,33 @@ final class EdnSource implements OperationSource {
                     "expected an operation map such as {:process 0, :type :invoke, :f :read, :value nil}");
         }
         parser.beginOperation();
-        parser.take();
+        parser.consume();
         fields.clear();
-        while (!parser.closes('}')) {
+        while (!parser.consumeClosingBracket('}')) {
             String field = parser.key();
             Object value = parser.valueOf(field);
-            fields.set(field, value, parser.complaint());
+            fields.set(field, value, parser.problem());
         }
         try {
-            return fields.operation(position++);
+            return fields.operation(nextIndex++);
         } catch (MalformedHistoryException e) {
             throw MalformedHistoryException.at(name, line, column, e.getMessage());
         }
     }
 
     private int begin() throws IOException {
-        begun = true;
-        int first = parser.untagged();
+        started = true;
+        int first = parser.peekUntagged();
         if (first != '[' && first != '(') {
             return first;
         }
-        end = first == '[' ? ']' : ')';
-        parser.take();
-        return parser.untagged();
+        closingBracket = first == '[' ? ']' : ')';
+        parser.consume();
+        return parser.peekUntagged();
     }
 
     private boolean atEnd(int first, long line, long column) throws IOException {
-        if (end == 0) {
+        if (closingBracket == 0) {
             return first == EdnParser.END;
         }
         if (first == EdnParser.END) {
@@ -83,13 +83,13 @@ final class EdnSource implements OperationSource {
                     name,
                     line,
                     column,
-                    "the list of operations has no closing " + end
+                    "the list of operations has no closing " + closingBracket
                             + "; add it, or check whether the file is truncated");
         }
-        if (first != end) {
+        if (first != closingBracket) {
             return false;
         }
-        parser.take();
+        parser.consume();
         if (parser.peek() != EdnParser.END) {
             throw MalformedHistoryException.at(
                     name, line, column, "unexpected content after the last operation; remove it");

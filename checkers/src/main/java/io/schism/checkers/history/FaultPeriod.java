@@ -51,9 +51,9 @@ public record FaultPeriod(
                 continue;
             }
             long id = number.longValue();
-            FaultPeriod begun = faults.get(id);
+            FaultPeriod activeFault = faults.get(id);
             if ("begun".equals(value.get("phase"))) {
-                String name = value.get("name") instanceof String given ? given : operation.f();
+                String name = value.get("name") instanceof String rawValue ? rawValue : operation.f();
                 long from = value.get("since") instanceof Number since ? since.longValue() : operation.time();
                 List<String> targets = names(value.get("targets"));
                 List<String> down = value.containsKey("down") ? names(value.get("down")) : targets;
@@ -62,8 +62,8 @@ public record FaultPeriod(
                         : List.of();
                 faults.put(id, new FaultPeriod(id, operation.f(), name, targets, down, cut, from, from, false));
             }
-            if ("healed".equals(value.get("phase")) && begun != null) {
-                faults.put(id, begun.until(operation.time(), true));
+            if ("healed".equals(value.get("phase")) && activeFault != null) {
+                faults.put(id, activeFault.until(operation.time(), true));
             }
         }
         List<FaultPeriod> all = new ArrayList<>();
@@ -73,12 +73,12 @@ public record FaultPeriod(
         return all;
     }
 
-    private FaultPeriod until(long time, boolean gone) {
-        return new FaultPeriod(id, family, name, targets, down, cut, from, Math.max(from, time), gone);
+    private FaultPeriod until(long time, boolean wasHealed) {
+        return new FaultPeriod(id, family, name, targets, down, cut, from, Math.max(from, time), wasHealed);
     }
 
-    private static List<String> names(@Nullable Object given) {
-        return given instanceof List<?> list
+    private static List<String> names(@Nullable Object rawValue) {
+        return rawValue instanceof List<?> list
                 ? list.stream().map(String::valueOf).toList()
                 : List.of();
     }

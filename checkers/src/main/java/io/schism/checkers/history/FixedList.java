@@ -34,9 +34,9 @@ final class FixedList extends AbstractList<@Nullable Object> implements RandomAc
     }
 
     @Override
-    public boolean contains(@Nullable Object sought) {
+    public boolean contains(@Nullable Object target) {
         for (Object element : elements) {
-            if (Objects.equals(sought, element)) {
+            if (Objects.equals(target, element)) {
                 return true;
             }
         }

@@ -17,12 +17,12 @@ enum Format {
     /** The text format of PolySI and Plume. */
     PLUME;
 
-    private static final int PEEK = 4096;
+    private static final int PEEK_BYTES = 4096;
 
-    private static final String MEND = "; pass a history file, such as the run's history.edn or history.txt";
+    private static final String HINT = "; pass a history file, such as the run's history.edn or history.txt";
 
     /** The magic bytes, as ISO 8859-1, of file types that users mistake for histories. */
-    private static final Map<String, String> OTHERS = Map.of(
+    private static final Map<String, String> UNSUPPORTED_TYPES = Map.of(
             "JEPSEN", "a binary Jepsen test file",
             "PK\\3\\4", "a zip archive",
             "(\\u00b5/\\u00fd", "compressed with zstd",
@@ -36,10 +36,10 @@ enum Format {
      * @throws MalformedHistoryException if the input is not text; the message names its type
      */
     static Format of(String name, InputStream in) throws IOException {
-        in.mark(PEEK);
-        String head = new String(in.readNBytes(PEEK), StandardCharsets.ISO_8859_1);
+        in.mark(PEEK_BYTES);
+        String head = new String(in.readNBytes(PEEK_BYTES), StandardCharsets.ISO_8859_1);
         in.reset();
-        refuseOthers(name, head);
+        rejectUnsupportedTypes(name, head);
         String firstLine = head.replaceFirst("^\u00ef\u00bb\u00bf", "")
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -60,7 +60,7 @@ enum Format {
                     || (depth > 0 && character == ':')) {
                 return EDN;
             } else if (character == '"') {
-                return RowSource.begins(head) ? ROWS : JSON;
+                return RowSource.matchesHead(head) ? ROWS : JSON;
             } else if (character > ' ' && character < 127) {
                 break;
             }
@@ -74,24 +74,24 @@ enum Format {
         return TEXT;
     }
 
-    private static void refuseOthers(String name, String head) {
-        String what = OTHERS.entrySet().stream()
+    private static void rejectUnsupportedTypes(String name, String head) {
+        String fileType = UNSUPPORTED_TYPES.entrySet().stream()
                 .filter(other -> head.startsWith(other.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);
-        if (what == null && name.endsWith(".fressian")) {
-            what = OTHERS.get("JEPSEN");
+        if (fileType == null && name.endsWith(".fressian")) {
+            fileType = UNSUPPORTED_TYPES.get("JEPSEN");
         }
-        if (what == null && head.startsWith("ustar", 257)) {
-            what = "a tar archive";
+        if (fileType == null && head.startsWith("ustar", 257)) {
+            fileType = "a tar archive";
         }
-        boolean wide = head.startsWith("\u00ff\u00fe") || head.startsWith("\u00fe\u00ff");
-        if (what == null && !wide && head.chars().anyMatch(character -> character < '\b')) {
-            what = "a binary file";
+        boolean isUtf16 = head.startsWith("\u00ff\u00fe") || head.startsWith("\u00fe\u00ff");
+        if (fileType == null && !isUtf16 && head.chars().anyMatch(character -> character < '\b')) {
+            fileType = "a binary file";
         }
-        if (what != null) {
-            throw new MalformedHistoryException(name + " is " + what + MEND);
+        if (fileType != null) {
+            throw new MalformedHistoryException(name + " is " + fileType + HINT);
         }
     }
 }

@@ -40,9 +40,9 @@ public final class History {
      * Returns a copy with different process numbers. The pairing is preserved, so a process may have several pending
      * operations in the result, such as the parts of a larger operation.
      */
-    public History withProcesses(IntUnaryOperator renumbered) {
+    public History withProcesses(IntUnaryOperator renumbering) {
         Operation[] all = new Operation[operations.length];
-        Arrays.setAll(all, i -> operations[i].withProcess(renumbered.applyAsInt(operations[i].process())));
+        Arrays.setAll(all, i -> operations[i].withProcess(renumbering.applyAsInt(operations[i].process())));
         return new History(all, pairs);
     }
 
@@ -63,16 +63,16 @@ public final class History {
     }
 
     /** Returns the operation at the given index. */
-    public Operation get(int position) {
-        return operations[position];
+    public Operation get(int index) {
+        return operations[index];
     }
 
     /**
      * Returns the index of an invocation's completion, or of a completion's invocation. Returns {@link #NONE} for an
      * invocation that never completed and for nemesis operations.
      */
-    public int pairOf(int position) {
-        return pairs[position];
+    public int pairOf(int index) {
+        return pairs[index];
     }
 
     /** Returns an unmodifiable view of all operations, in order. */
@@ -84,40 +84,42 @@ public final class History {
         int[] pairs = new int[operations.length];
         Arrays.fill(pairs, NONE);
         // The pending invocation of each process. Storing NONE on completion is cheaper than removing the entry.
-        Map<Integer, Integer> open = new HashMap<>();
+        Map<Integer, Integer> pendingByProcess = new HashMap<>();
         for (int i = 0; i < operations.length; i++) {
             Operation operation = operations[i];
             if (!operation.ofClient()) {
                 continue;
             }
             if (operation.type() == Operation.Type.INVOKE) {
-                Integer before = open.put(operation.process(), i);
-                if (before != null && before != NONE) {
+                Integer previousIndex = pendingByProcess.put(operation.process(), i);
+                if (previousIndex != null && previousIndex != NONE) {
                     throw new MalformedHistoryException(
                             "operation " + operation.index() + ": process " + operation.process() + " invokes "
-                                    + operation.f() + " while its operation " + operations[before].index()
+                                    + operation.f() + " while its operation " + operations[previousIndex].index()
                                     + " is still pending; a process may have only one pending operation");
                 }
                 continue;
             }
-            Integer invocation = open.put(operation.process(), NONE);
-            if (invocation == null || invocation == NONE) {
+            Integer invocationIndex = pendingByProcess.put(operation.process(), NONE);
+            if (invocationIndex == null || invocationIndex == NONE) {
                 throw new MalformedHistoryException("operation " + operation.index() + ": process "
                         + operation.process() + " completes " + operation.f()
                         + " without invoking it; every completion needs a preceding invocation");
             }
-            Operation begun = operations[invocation];
-            if (operation.key() == null && begun.key() != null) {
-                operations[i] = operation.withKeyAndValue(begun.key(), operation.value());
-            } else if (!operation.f().equals(begun.f())
-                    || (begun.key() != null && !begun.key().equals(operation.key()))) {
+            Operation pendingInvocation = operations[invocationIndex];
+            if (operation.key() == null && pendingInvocation.key() != null) {
+                operations[i] = operation.withKeyAndValue(pendingInvocation.key(), operation.value());
+            } else if (!operation.f().equals(pendingInvocation.f())
+                    || (pendingInvocation.key() != null
+                            && !pendingInvocation.key().equals(operation.key()))) {
                 throw new MalformedHistoryException(
                         "operation " + operation.index() + ": process " + operation.process() + " completes "
                                 + operation.f() + " on key " + operation.key() + ", but its pending operation "
-                                + begun.index() + " is " + begun.f() + " on key " + begun.key());
+                                + pendingInvocation.index() + " is " + pendingInvocation.f() + " on key "
+                                + pendingInvocation.key());
             }
-            pairs[invocation] = i;
-            pairs[i] = invocation;
+            pairs[invocationIndex] = i;
+            pairs[i] = invocationIndex;
         }
         return pairs;
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryReader {
     private static final int BUFFER = 1 << 16;
     /** The file size in bytes below which parallel reading is not worthwhile. */
-    private static final long LONG = 4 * JsonBlocks.BLOCK;
+    private static final long PARALLEL_THRESHOLD_BYTES = 4 * JsonBlocks.BLOCK;
 
     private HistoryReader() {}
 
@@ -56,7 +56,7 @@ public final class HistoryReader {
      *     several runs
      */
     public static RecordedHistory read(Path file, HistoryOptions options) throws IOException {
-        return only(file.toString(), readRuns(file, options));
+        return singleRun(file.toString(), readRuns(file, options));
     }
 
     /**
@@ -66,10 +66,10 @@ public final class HistoryReader {
      * @throws MalformedHistoryException as {@link #read(Path, HistoryOptions)} does
      */
     public static RecordedHistory read(InputStream in, String name, HistoryOptions options) throws IOException {
-        return only(name, readRuns(in, name, options));
+        return singleRun(name, readRuns(in, name, options));
     }
 
-    private static RecordedHistory only(String name, List<RecordedHistory> runs) {
+    private static RecordedHistory singleRun(String name, List<RecordedHistory> runs) {
         if (runs.size() > 1) {
             throw new MalformedHistoryException(name + " holds " + runs.size() + " runs; split it, or use readRuns");
         }
@@ -83,7 +83,8 @@ public final class HistoryReader {
      */
     public static List<RecordedHistory> readRuns(Path file, HistoryOptions options) throws IOException {
         String name = file.toString();
-        Optional<List<Operation>> operations = Files.size(file) < LONG ? Optional.empty() : inBlocks(file, options);
+        Optional<List<Operation>> operations =
+                Files.size(file) < PARALLEL_THRESHOLD_BYTES ? Optional.empty() : readInParallel(file, options);
         if (operations.isPresent()) {
             return recorded(name, Runs.split(operations.get(), false), new Processes(), null, options);
         }
@@ -93,13 +94,13 @@ public final class HistoryReader {
         }
     }
 
-    private static Optional<List<Operation>> inBlocks(Path file, HistoryOptions options) throws IOException {
+    private static Optional<List<Operation>> readInParallel(Path file, HistoryOptions options) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            InputStream plain = unzipped(new BufferedInputStream(in, BUFFER), file.toString());
+            InputStream plain = decompressIfGzipped(new BufferedInputStream(in, BUFFER), file.toString());
             return Format.of(file.toString(), plain) == Format.JSON
                     ? JsonBlocks.read(plain, JsonBlocks.BLOCK, options)
                     : Optional.empty();
-        } catch (ZipException | EOFException damaged) {
+        } catch (ZipException | EOFException corruptGzip) {
             return Optional.empty(); // The sequential reader reports it.
         }
     }
@@ -113,7 +114,7 @@ public final class HistoryReader {
     public static List<RecordedHistory> readRuns(InputStream in, String name, HistoryOptions options)
             throws IOException {
         try {
-            InputStream plain = unzipped(new BufferedInputStream(in, BUFFER), name);
+            InputStream plain = decompressIfGzipped(new BufferedInputStream(in, BUFFER), name);
             Processes processes = new Processes();
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
             Format format = Format.of(name, plain);
@@ -128,12 +129,12 @@ public final class HistoryReader {
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
             for (Operation operation = source.next(); operation != null; operation = source.next()) {
-                operations.add(sharing.shared(operation));
+                operations.add(sharing.deduplicate(operation));
             }
             fields.timestamps().scale(operations);
             // Rows are renamed while they are read, because the name decides how a row is interpreted.
-            HistoryOptions rest = format == Format.ROWS ? options.withRenames(Map.of()) : options;
-            return recorded(name, Runs.split(operations, format == Format.TEXT), processes, source, rest);
+            HistoryOptions remainingOptions = format == Format.ROWS ? options.withRenames(Map.of()) : options;
+            return recorded(name, Runs.split(operations, format == Format.TEXT), processes, source, remainingOptions);
         } catch (ZipException | EOFException e) {
             throw new MalformedHistoryException(
                     name + ": the gzip data is corrupt or truncated (" + e.getMessage() + "); copy the file again");
@@ -149,9 +150,9 @@ public final class HistoryReader {
         List<RecordedHistory> recorded = new ArrayList<>();
         for (List<Operation> run : runs) {
             Assumptions assumptions = new Assumptions();
-            String which = "run " + (recorded.size() + 1) + " of " + runs.size();
+            String runLabel = "run " + (recorded.size() + 1) + " of " + runs.size();
             if (runs.size() > 1) {
-                assumptions.note(which + " in this file");
+                assumptions.note(runLabel + " in this file");
             }
             if (source != null) {
                 source.describe(assumptions);
@@ -160,11 +161,12 @@ public final class HistoryReader {
                 run.replaceAll(operation -> renamed(operation, options.renames()));
             }
             try {
-                History history = History.of(processes.settled(run, options.order(), assumptions));
-                recorded.add(assumptions.about(history, source == null ? Optional.empty() : source.dropped()));
+                History history = History.of(processes.normalize(run, options.order(), assumptions));
+                recorded.add(
+                        assumptions.toRecordedHistory(history, source == null ? Optional.empty() : source.dropped()));
             } catch (MalformedHistoryException e) {
                 throw new MalformedHistoryException(
-                        name + ": " + (runs.size() > 1 ? which + ": " : "") + e.getMessage());
+                        name + ": " + (runs.size() > 1 ? runLabel + ": " : "") + e.getMessage());
             }
         }
         return recorded;
@@ -175,7 +177,7 @@ public final class HistoryReader {
             return operation;
         }
         Object value = operation.value();
-        if (value instanceof List<?> steps && OperationFields.transaction(steps)) {
+        if (value instanceof List<?> steps && OperationFields.isTransaction(steps)) {
             value = steps.stream()
                     .map(step -> (List<?>) step)
                     .map(step -> renames.containsKey(String.valueOf(step.get(0)))
@@ -202,17 +204,17 @@ public final class HistoryReader {
         int first = in.read();
         int second = in.read();
         in.reset();
-        boolean wide = (first == 0xff && second == 0xfe) || (first == 0xfe && second == 0xff);
+        boolean isUtf16 = (first == 0xff && second == 0xfe) || (first == 0xfe && second == 0xff);
         return new InputStreamReader(
                 in,
-                (wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                         .newDecoder()
                         .onMalformedInput(CodingErrorAction.REPLACE)
                         .onUnmappableCharacter(CodingErrorAction.REPLACE)
-                        .replaceWith(String.valueOf(EdnParser.NO_UTF8)));
+                        .replaceWith(String.valueOf(EdnParser.INVALID_UTF8_MARKER)));
     }
 
-    private static InputStream unzipped(BufferedInputStream in, String name) throws IOException {
+    private static InputStream decompressIfGzipped(BufferedInputStream in, String name) throws IOException {
         in.mark(2);
         boolean zipped = in.read() == 0x1f && in.read() == 0x8b;
         in.reset();
@@ -226,7 +228,7 @@ public final class HistoryReader {
     static final class ValueSharing {
         private final Map<Integer, @Nullable Object> invoked = new HashMap<>();
 
-        Operation shared(Operation operation) {
+        Operation deduplicate(Operation operation) {
             Object value = operation.value();
             if (operation.type() == Operation.Type.INVOKE) {
                 invoked.put(operation.process(), value);
@@ -234,10 +236,10 @@ public final class HistoryReader {
             if (operation.type() == Operation.Type.INVOKE || !operation.ofClient() || value == null) {
                 return operation;
             }
-            return shared(operation, value, invoked.get(operation.process()));
+            return deduplicate(operation, value, invoked.get(operation.process()));
         }
 
-        private static Operation shared(Operation completion, Object value, @Nullable Object invoked) {
+        private static Operation deduplicate(Operation completion, Object value, @Nullable Object invoked) {
             if (value == invoked) {
                 return completion;
             }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Uses two direct-mapped tables in which a new value evicts the previous one, so memory is bounded. Not thread-safe.
  */
 final class Interner {
-    private static final int LONGEST = 64;
-    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+    private static final int MAX_LENGTH = 64;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final @Nullable String[] strings;
     private final @Nullable Long[] integers;
@@ -29,7 +29,7 @@ final class Interner {
     }
 
     String string(char[] characters, int offset, int length) {
-        if (length > LONGEST) {
+        if (length > MAX_LENGTH) {
             return new String(characters, offset, length);
         }
         int hash = length;
@@ -37,41 +37,41 @@ final class Interner {
             hash = 31 * hash + characters[offset + i];
         }
         int slot = (hash ^ (hash >>> 16)) & (strings.length - 1);
-        String before = strings[slot];
-        if (before != null && same(before, characters, offset, length)) {
-            return before;
+        String cachedValue = strings[slot];
+        if (cachedValue != null && contentEquals(cachedValue, characters, offset, length)) {
+            return cachedValue;
         }
-        String fresh = new String(characters, offset, length);
-        strings[slot] = fresh;
-        return fresh;
+        String newValue = new String(characters, offset, length);
+        strings[slot] = newValue;
+        return newValue;
     }
 
     String string(String text) {
-        if (text.length() > LONGEST) {
+        if (text.length() > MAX_LENGTH) {
             return text;
         }
         int hash = text.hashCode();
         int slot = (hash ^ (hash >>> 16)) & (strings.length - 1);
-        String before = strings[slot];
-        if (text.equals(before)) {
-            return before;
+        String cachedValue = strings[slot];
+        if (text.equals(cachedValue)) {
+            return cachedValue;
         }
         strings[slot] = text;
         return text;
     }
 
     Long integer(long value) {
-        int slot = (int) ((value * GOLDEN) >>> 48) & (integers.length - 1);
-        Long before = integers[slot];
-        if (before != null && before == value) {
-            return before;
+        int slot = (int) ((value * GOLDEN_RATIO) >>> 48) & (integers.length - 1);
+        Long cachedValue = integers[slot];
+        if (cachedValue != null && cachedValue == value) {
+            return cachedValue;
         }
-        Long fresh = value;
-        integers[slot] = fresh;
-        return fresh;
+        Long newValue = value;
+        integers[slot] = newValue;
+        return newValue;
     }
 
-    private static boolean same(String text, char[] characters, int offset, int length) {
+    private static boolean contentEquals(String text, char[] characters, int offset, int length) {
         if (text.length() != length) {
             return false;
         }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 final class JsonBlocks {
     static final int BLOCK = 1 << 19;
 
-    private static final int LONGEST_LINE = 1 << 24;
+    private static final int MAX_LINE_BYTES = 1 << 24;
 
     /** The placeholder for a missing index, which is assigned after all blocks have been read. */
     private static final long NO_INDEX = -1;
@@ -28,9 +28,9 @@ final class JsonBlocks {
     private final int size;
     private final boolean independentTuples;
     private final ConcurrentSkipListMap<Integer, List<Operation>> read = new ConcurrentSkipListMap<>();
-    private byte[] rest = new byte[0];
+    private byte[] partialLine = new byte[0];
     private int blocks;
-    private volatile boolean unusual;
+    private volatile boolean needsFallback;
 
     private JsonBlocks(InputStream in, int size, HistoryOptions options) {
         this.in = in;
@@ -47,19 +47,19 @@ final class JsonBlocks {
         JsonBlocks blocks = new JsonBlocks(in, size, options);
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
                 .parallel()
-                .forEach(lane -> blocks.work());
-        return blocks.unusual ? Optional.empty() : Optional.of(blocks.joined());
+                .forEach(worker -> blocks.work());
+        return blocks.needsFallback ? Optional.empty() : Optional.of(blocks.concatenateBlocks());
     }
 
     private void work() {
         OperationJson.Values values = new OperationJson.Values();
         Block block = new Block();
         try {
-            while (!unusual && next(block)) {
+            while (!needsFallback && next(block)) {
                 read.put(block.number, operations(block, values));
             }
         } catch (IOException | MalformedHistoryException e) {
-            unusual = true; // The sequential reader reports the error.
+            needsFallback = true; // The sequential reader reports the error.
         }
     }
 
@@ -69,7 +69,7 @@ final class JsonBlocks {
         private byte[] bytes = new byte[0];
         private int length;
 
-        void makeRoom(int count) {
+        void ensureCapacity(int count) {
             if (bytes.length < count) {
                 bytes = Arrays.copyOf(bytes, count);
             }
@@ -78,25 +78,25 @@ final class JsonBlocks {
 
     /** Fills the block with the next lines; false at the end. */
     private synchronized boolean next(Block block) throws IOException {
-        int filled = rest.length;
-        block.makeRoom(filled);
-        System.arraycopy(rest, 0, block.bytes, 0, filled);
+        int filled = partialLine.length;
+        block.ensureCapacity(filled);
+        System.arraycopy(partialLine, 0, block.bytes, 0, filled);
         block.length = 0;
         while (block.length == 0) {
-            if (filled > LONGEST_LINE) {
+            if (filled > MAX_LINE_BYTES) {
                 // Do not buffer a whole file that consists of one line.
                 throw new MalformedHistoryException("line is too long for parallel parsing");
             }
-            int more = Math.max(size, filled);
-            block.makeRoom(filled + more);
-            int count = in.readNBytes(block.bytes, filled, more);
+            int bytesToRead = Math.max(size, filled);
+            block.ensureCapacity(filled + bytesToRead);
+            int count = in.readNBytes(block.bytes, filled, bytesToRead);
             if (filled + count == 0) {
                 return false;
             }
-            block.length = count < more ? filled + count : endOfLastLine(block.bytes, filled, filled + count);
+            block.length = count < bytesToRead ? filled + count : endOfLastLine(block.bytes, filled, filled + count);
             filled += count;
         }
-        rest = Arrays.copyOfRange(block.bytes, block.length, filled);
+        partialLine = Arrays.copyOfRange(block.bytes, block.length, filled);
         block.number = blocks++;
         return true;
     }
@@ -128,10 +128,10 @@ final class JsonBlocks {
                     throw new MalformedHistoryException("expected an operation object");
                 }
                 Operation operation = fields.read(parser, values, NO_INDEX);
-                if (Processes.unusual(operation.process())) {
+                if (Processes.isPlaceholder(operation.process())) {
                     throw new MalformedHistoryException("named processes must be numbered sequentially");
                 }
-                operations.add(sharing.shared(operation));
+                operations.add(sharing.deduplicate(operation));
             }
         }
         if (fields.timestamps().hasFractions()) {
@@ -140,7 +140,7 @@ final class JsonBlocks {
         return operations;
     }
 
-    private List<Operation> joined() {
+    private List<Operation> concatenateBlocks() {
         List<Operation> all =
                 new ArrayList<>(read.values().stream().mapToInt(List::size).sum());
         for (List<Operation> block : read.values()) {

@@ -30,10 +30,10 @@ final class JsonSource implements OperationSource {
     private final JsonParser parser;
     private final OperationJson.Values values = new OperationJson.Values();
     private final OperationFields fields;
-    private boolean begun;
+    private boolean started;
     private boolean inArray;
     private boolean ended;
-    private long position;
+    private long nextIndex;
     private @Nullable String dropped;
 
     JsonSource(String name, InputStream in, HistoryOptions options, OperationFields fields) throws IOException {
@@ -65,7 +65,7 @@ final class JsonSource implements OperationSource {
                 throw new MalformedHistoryException("expected an operation object such as {\"process\": 0, "
                         + "\"type\": \"invoke\", \"f\": \"read\"}, but found " + token.asString());
             }
-            return fields.read(parser, values, position++);
+            return fields.read(parser, values, nextIndex++);
         } catch (JsonProcessingException e) {
             return malformed(start, e);
         } catch (MalformedHistoryException e) {
@@ -75,8 +75,8 @@ final class JsonSource implements OperationSource {
 
     private @Nullable JsonToken firstToken() throws IOException {
         JsonToken token = parser.nextToken();
-        if (!begun) {
-            begun = true;
+        if (!started) {
+            started = true;
             if (token == JsonToken.START_ARRAY) {
                 inArray = true;
                 token = parser.nextToken();
@@ -103,20 +103,20 @@ final class JsonSource implements OperationSource {
             return null;
         }
         JsonLocation location = e.getLocation() == null ? start : e.getLocation();
-        String mend = torn
+        String hint = torn
                 ? "; the last line is incomplete, probably because its writer was killed: remove it, or pass the run directory"
                 : "; each operation must be one JSON object"
                         + (location.getLineNr() > start.getLineNr()
                                 ? ", and this one begins at line " + start.getLineNr()
                                 : "");
         throw MalformedHistoryException.at(
-                name, location.getLineNr(), location.getColumnNr(), sentence(e.getOriginalMessage()) + mend);
+                name, location.getLineNr(), location.getColumnNr(), firstLineOf(e.getOriginalMessage()) + hint);
     }
 
     /** Returns the first line of Jackson's error message. */
-    private static String sentence(String complaint) {
-        int end = complaint.indexOf('\n');
-        return "invalid JSON: " + (end < 0 ? complaint : complaint.substring(0, end));
+    private static String firstLineOf(String parserMessage) {
+        int end = parserMessage.indexOf('\n');
+        return "invalid JSON: " + (end < 0 ? parserMessage : parserMessage.substring(0, end));
     }
 
     /**
@@ -152,14 +152,14 @@ final class JsonSource implements OperationSource {
 
         @Override
         public int read() throws IOException {
-            int one = super.read();
-            if (one >= 0) {
+            int nextByte = super.read();
+            if (nextByte >= 0) {
                 read++;
-                if (one == '\n') {
+                if (nextByte == '\n') {
                     lastLineStart = read;
                 }
             }
-            return one;
+            return nextByte;
         }
 
         @Override

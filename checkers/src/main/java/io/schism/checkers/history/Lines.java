@@ -18,7 +18,7 @@ final class Lines {
         Reader bounded = new FilterReader(source) {
             @Override
             public int read(char[] buffer, int offset, int length) throws IOException {
-                if (pending > EdnCharacters.LONGEST) {
+                if (pending > EdnCharacters.MAX_TOKEN_LENGTH) {
                     throw MalformedHistoryException.at(name, number + 1, 1, "the line is " + EdnCharacters.TOO_LONG);
                 }
                 int count = super.read(buffer, offset, length);

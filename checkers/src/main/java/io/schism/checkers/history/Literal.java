@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * 1" would not explain that a client wrote a number and read a string.
  */
 public final class Literal {
-    private static final Pattern LIKE_ANOTHER =
+    private static final Pattern AMBIGUOUS_STRING =
             Pattern.compile("|null|true|false|-?\\d+(\\.\\d+)?|\\[.*|\\{.*", Pattern.DOTALL);
 
     private Literal() {}
@@ -26,7 +26,7 @@ public final class Literal {
                     .map(entry -> entry.getKey() + "=" + of(entry.getValue()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
-        return value instanceof String text && LIKE_ANOTHER.matcher(text).matches()
+        return value instanceof String text && AMBIGUOUS_STRING.matcher(text).matches()
                 ? '"' + text + '"'
                 : String.valueOf(value);
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a history cannot be parsed or its operations cannot be paired. The message gives the location and a hint.
  */
 public final class MalformedHistoryException extends RuntimeException {
-    private static final int SHOWN = 40;
+    private static final int MAX_QUOTED_LENGTH = 40;
 
     /** Creates an exception. Control characters in the message are replaced with spaces to keep it on one line. */
     public MalformedHistoryException(String message) {
@@ -14,9 +14,9 @@ public final class MalformedHistoryException extends RuntimeException {
     }
 
     /** Abbreviates a piece of the input for use in a message. */
-    static String shown(@Nullable Object given) {
-        String text = String.valueOf(given);
-        return text.length() <= SHOWN ? text : text.substring(0, SHOWN) + "…";
+    static String abbreviate(@Nullable Object input) {
+        String text = String.valueOf(input);
+        return text.length() <= MAX_QUOTED_LENGTH ? text : text.substring(0, MAX_QUOTED_LENGTH) + "…";
     }
 
     /** Creates an exception whose message starts with the location. Line and column are 1-based. */

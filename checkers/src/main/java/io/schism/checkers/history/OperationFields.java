@@ -1,6 +1,6 @@
 package io.schism.checkers.history;
 
-import static io.schism.checkers.history.MalformedHistoryException.shown;
+import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -21,7 +21,7 @@ final class OperationFields {
     private final Processes processes;
     private final Timestamps timestamps = new Timestamps();
 
-    private int seen;
+    private int presentFields;
     private long index;
     private long time;
     private @Nullable Object inexactTime;
@@ -33,9 +33,9 @@ final class OperationFields {
     private @Nullable Object error;
     private @Nullable String node;
     private @Nullable ErrorKind errorKind;
-    private boolean last;
+    private boolean isFinalRead;
     /** The first problem in a field that affects the verdict, or null. */
-    private @Nullable String complaint;
+    private @Nullable String firstProblem;
 
     OperationFields(boolean independentTuples, Processes processes) {
         this.independentTuples = independentTuples;
@@ -49,7 +49,7 @@ final class OperationFields {
 
     /** Clears the fields of the previous line. */
     void clear() {
-        seen = 0;
+        presentFields = 0;
         index = 0;
         time = -1;
         inexactTime = null;
@@ -61,36 +61,36 @@ final class OperationFields {
         error = null;
         node = null;
         errorKind = null;
-        last = false;
-        complaint = null;
+        isFinalRead = false;
+        firstProblem = null;
     }
 
     /**
      * Reads an operation.
      *
      * @param parser positioned at the start of the object; left at its end
-     * @param position the default index; see {@link #operation}
+     * @param defaultIndex the default index; see {@link #operation}
      */
-    Operation read(JsonParser parser, OperationJson.Values values, long position) throws IOException {
+    Operation read(JsonParser parser, OperationJson.Values values, long defaultIndex) throws IOException {
         clear();
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             boolean number = parser.nextToken() == JsonToken.VALUE_NUMBER_INT
                     && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-            if (number && count(field, parser.getLongValue())) {
+            if (number && setIntegerField(field, parser.getLongValue())) {
                 continue;
             }
-            if (matters(field)) {
-                Object given = values.read(parser);
-                set(field, given, values.complaint());
+            if (isKnownField(field)) {
+                Object rawValue = values.read(parser);
+                set(field, rawValue, values.problem());
             } else {
                 parser.skipChildren();
             }
         }
-        return operation(position);
+        return operation(defaultIndex);
     }
 
     /** Jepsen's histories may have arbitrary extra fields, such as clock-offsets, exception and debug. */
-    private static boolean matters(String field) {
+    private static boolean isKnownField(String field) {
         return switch (field) {
             case "index", "time", "process", "type", "f", "key", "value", "error", "errorKind", "node", "final?" ->
                 true;
@@ -99,21 +99,21 @@ final class OperationFields {
     }
 
     /** Sets an integer field without boxing the value. Returns false if the name is not such a field. */
-    private boolean count(String name, long given) {
+    private boolean setIntegerField(String name, long rawValue) {
         switch (name) {
             case "index" -> {
-                if (given >= 0) {
-                    once(0, name);
-                    index = given;
+                if (rawValue >= 0) {
+                    markPresent(0, name);
+                    index = rawValue;
                 }
             }
             case "time" -> {
-                once(1, name);
-                time = Math.max(-1, given);
+                markPresent(1, name);
+                time = Math.max(-1, rawValue);
             }
             case "process" -> {
-                once(2, name);
-                process = given >= 0 && given <= Integer.MAX_VALUE ? (int) given : processes.named(given);
+                markPresent(2, name);
+                process = rawValue >= 0 && rawValue <= Integer.MAX_VALUE ? (int) rawValue : processes.named(rawValue);
             }
             default -> {
                 return false;
@@ -125,47 +125,47 @@ final class OperationFields {
     /**
      * Sets a field. Unknown field names are ignored.
      *
-     * @param odd the problem found while parsing the value, or null
+     * @param problem the problem found while parsing the value, or null
      */
-    void set(String name, @Nullable Object given, @Nullable String odd) {
-        if (given instanceof Long number && count(name, number)) {
+    void set(String name, @Nullable Object rawValue, @Nullable String problem) {
+        if (rawValue instanceof Long number && setIntegerField(name, number)) {
             return;
         }
         switch (name) {
             case "time" -> {
-                time = Timestamps.whole(given);
-                inexactTime = given;
+                time = Timestamps.integerPart(rawValue);
+                inexactTime = rawValue;
             }
             case "process" -> {
-                once(2, name);
-                if (given instanceof String || given instanceof Double) {
-                    process = processes.named(given);
-                } else if (given != null) {
-                    complain("process (" + shown(given) + ") must be a number or a name, or be omitted");
+                markPresent(2, name);
+                if (rawValue instanceof String || rawValue instanceof Double) {
+                    process = processes.named(rawValue);
+                } else if (rawValue != null) {
+                    recordProblem("process (" + abbreviate(rawValue) + ") must be a number or a name, or be omitted");
                 }
             }
             case "type" -> {
-                once(3, name);
-                type = type(given);
+                markPresent(3, name);
+                type = type(rawValue);
             }
             case "f" -> {
-                once(4, name);
-                f = f(given);
+                markPresent(4, name);
+                f = f(rawValue);
             }
             case "key" -> {
-                once(5, name);
-                complain(odd);
-                key = given;
+                markPresent(5, name);
+                recordProblem(problem);
+                key = rawValue;
             }
             case "value" -> {
-                once(6, name);
-                complain(odd);
-                value = given;
+                markPresent(6, name);
+                recordProblem(problem);
+                value = rawValue;
             }
-            case "error" -> error = given;
-            case "node" -> node = given instanceof String text && !text.isBlank() ? text : null;
-            case "errorKind" -> errorKind = given instanceof String id ? ErrorKind.fromId(id) : null;
-            case "final?" -> last = Boolean.TRUE.equals(given);
+            case "error" -> error = rawValue;
+            case "node" -> node = rawValue instanceof String text && !text.isBlank() ? text : null;
+            case "errorKind" -> errorKind = rawValue instanceof String id ? ErrorKind.fromId(id) : null;
+            case "final?" -> isFinalRead = Boolean.TRUE.equals(rawValue);
             default -> {
                 // Ignore a non-numeric index and unknown fields.
             }
@@ -173,17 +173,18 @@ final class OperationFields {
     }
 
     /** Builds the operation, using {@code position} as its index if the line has none. */
-    Operation operation(long position) {
-        long place = has(0) ? index : position;
+    Operation operation(long defaultIndex) {
+        long operationIndex = has(0) ? index : defaultIndex;
         if (inexactTime != null) {
-            timestamps.keepFraction(position, inexactTime);
+            timestamps.keepFraction(defaultIndex, inexactTime);
         }
-        if (process == Operation.NEMESIS || (Processes.unusual(process) && type == Operation.Type.INFO && f != null)) {
+        if (process == Operation.NEMESIS
+                || (Processes.isPlaceholder(process) && type == Operation.Type.INFO && f != null)) {
             if (process != Operation.NEMESIS && independentTuples && !has(5)) {
-                split(place); // The named process may turn out to be a client.
+                split(operationIndex); // The named process may turn out to be a client.
             }
             return new Operation(
-                    place,
+                    operationIndex,
                     time,
                     process,
                     type == null ? Operation.Type.INFO : type,
@@ -192,36 +193,37 @@ final class OperationFields {
                     value,
                     error);
         }
-        if (seen == 0) {
+        if (presentFields == 0) {
             throw new MalformedHistoryException(
                     "this object has none of the fields process, type, f and value; check that the file is a history");
         }
-        if (complaint != null) {
-            throw new MalformedHistoryException(complaint);
+        if (firstProblem != null) {
+            throw new MalformedHistoryException(firstProblem);
         }
         if (type == null) {
             throw new MalformedHistoryException(
                     "the operation has no type; add \"type\" with one of invoke, ok, fail, info");
         }
         if (independentTuples && !has(5)) {
-            split(place);
+            split(operationIndex);
         }
-        String name = f == null && transaction(value) ? TRANSACTION : f;
+        String name = f == null && isTransaction(value) ? TRANSACTION : f;
         if (name == null) {
             throw new MalformedHistoryException(
                     "the operation has no f; add \"f\" with the operation name, such as \"read\"");
         }
         // Maelstrom flags final reads with a field; our checkers expect the flag as the read's value.
-        boolean marked = last && value == null && type == Operation.Type.INVOKE && name.equals("read");
-        return new Operation(place, time, process, type, name, key, marked ? FINAL : value, error, node, errorKind);
+        boolean flaggedFinal = isFinalRead && value == null && type == Operation.Type.INVOKE && name.equals("read");
+        return new Operation(
+                operationIndex, time, process, type, name, key, flaggedFinal ? FINAL : value, error, node, errorKind);
     }
 
     /**
      * Splits a {@code jepsen.independent} tuple into key and value. Also accepts {@code [key, old, new]}, which some
      * tools use for a compare-and-set.
      */
-    private void split(long place) {
-        if (value instanceof List<?> tuple && !tuple.isEmpty() && tuple.get(0) != null && !transaction(value)) {
+    private void split(long operationIndex) {
+        if (value instanceof List<?> tuple && !tuple.isEmpty() && tuple.get(0) != null && !isTransaction(value)) {
             if (tuple.size() == 2) {
                 key = tuple.get(0);
                 value = tuple.get(1);
@@ -236,13 +238,14 @@ final class OperationFields {
         // A completion without a value inherits its invocation's key. An unsuccessful completion may hold an error
         // instead of a tuple.
         if (type == Operation.Type.INVOKE || (type == Operation.Type.OK && value != null)) {
-            throw new MalformedHistoryException("operation " + place + " (" + f + ") has the value " + shown(value)
-                    + ", which is not a [key value] pair; omit --independent if the values hold no keys");
+            throw new MalformedHistoryException(
+                    "operation " + operationIndex + " (" + f + ") has the value " + abbreviate(value)
+                            + ", which is not a [key value] pair; omit --independent if the values hold no keys");
         }
     }
 
     /** Detects a transaction from its list of {@code [f, key, value]}, because Elle's own histories omit {@code f}. */
-    static boolean transaction(@Nullable Object value) {
+    static boolean isTransaction(@Nullable Object value) {
         return value instanceof List<?> steps
                 && !steps.isEmpty()
                 && steps.stream()
@@ -251,40 +254,40 @@ final class OperationFields {
     }
 
     private boolean has(int field) {
-        return (seen & (1 << field)) != 0;
+        return (presentFields & (1 << field)) != 0;
     }
 
-    private void once(int field, String name) {
+    private void markPresent(int field, String name) {
         if (has(field)) {
-            complain("duplicate field " + name + " in the operation; remove one of them");
+            recordProblem("duplicate field " + name + " in the operation; remove one of them");
         }
-        seen |= 1 << field;
+        presentFields |= 1 << field;
     }
 
-    private void complain(@Nullable String what) {
-        if (complaint == null) {
-            complaint = what;
+    private void recordProblem(@Nullable String message) {
+        if (firstProblem == null) {
+            firstProblem = message;
         }
     }
 
-    private Operation.@Nullable Type type(@Nullable Object given) {
-        return switch (given instanceof String word ? word : "") {
+    private Operation.@Nullable Type type(@Nullable Object rawValue) {
+        return switch (rawValue instanceof String id ? id : "") {
             case "invoke" -> Operation.Type.INVOKE;
             case "ok" -> Operation.Type.OK;
             case "fail" -> Operation.Type.FAIL;
             case "info" -> Operation.Type.INFO;
             default -> {
-                complain("type (" + shown(given) + ") must be one of invoke, ok, fail, info");
+                recordProblem("type (" + abbreviate(rawValue) + ") must be one of invoke, ok, fail, info");
                 yield null;
             }
         };
     }
 
-    private @Nullable String f(@Nullable Object given) {
-        if (given == null || (given instanceof String name && !name.isEmpty())) {
-            return (String) given;
+    private @Nullable String f(@Nullable Object rawValue) {
+        if (rawValue == null || (rawValue instanceof String name && !name.isEmpty())) {
+            return (String) rawValue;
         }
-        complain("f (" + shown(given) + ") must be a name, such as \"read\"");
+        recordProblem("f (" + abbreviate(rawValue) + ") must be a name, such as \"read\"");
         return null;
     }
 }

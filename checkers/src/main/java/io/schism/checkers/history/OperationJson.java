@@ -124,9 +124,9 @@ public final class OperationJson {
                 throw new MalformedHistoryException(
                         "'" + text + "' contains more than one JSON value; pass exactly one");
             }
-            String odd = values.complaint();
-            if (odd != null) {
-                throw new MalformedHistoryException(odd);
+            String parseProblem = values.problem();
+            if (parseProblem != null) {
+                throw new MalformedHistoryException(parseProblem);
             }
             return value;
         } catch (IOException e) {
@@ -139,26 +139,26 @@ public final class OperationJson {
      * Reads a sequence of JSON values, each on one or more lines. Leaves the stream open.
      *
      * @param name the name of the stream in error messages
-     * @param taker receives each value, and may reject it by throwing an {@link IllegalArgumentException}
+     * @param consumer receives each value, and may reject it by throwing an {@link IllegalArgumentException}
      * @throws MalformedHistoryException if a value is invalid JSON or was rejected; the message names the line
      */
-    public static void readValues(InputStream in, String name, Consumer<@Nullable Object> taker) throws IOException {
+    public static void readValues(InputStream in, String name, Consumer<@Nullable Object> consumer) throws IOException {
         Values values = new Values();
         try (JsonParser parser = JsonSource.JSON.createParser(in)) {
             while (parser.nextToken() != null) {
                 JsonLocation start = parser.currentTokenLocation();
                 try {
-                    taker.accept(values.read(parser));
+                    consumer.accept(values.read(parser));
                 } catch (IllegalArgumentException e) {
                     throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), e.getMessage());
                 }
             }
         } catch (JsonProcessingException e) {
-            JsonLocation place = e.getLocation();
+            JsonLocation location = e.getLocation();
             throw MalformedHistoryException.at(
                     name,
-                    place == null ? 1 : place.getLineNr(),
-                    place == null ? 1 : place.getColumnNr(),
+                    location == null ? 1 : location.getLineNr(),
+                    location == null ? 1 : location.getColumnNr(),
                     "invalid JSON: " + e.getOriginalMessage());
         }
     }
@@ -170,10 +170,10 @@ public final class OperationJson {
      */
     static final class Values {
         /** The length up to which a decimal number always fits into a Double. */
-        private static final int EXACT = 17;
+        private static final int MAX_EXACT_LENGTH = 17;
 
         private final Interner interner;
-        private @Nullable String complaint;
+        private @Nullable String problem;
 
         /** Creates a codec sized for the values of a whole history. */
         Values() {
@@ -185,10 +185,10 @@ public final class OperationJson {
         }
 
         /** Returns and clears the problem found in the values read since the last call, or returns null. */
-        @Nullable String complaint() {
-            String given = complaint;
-            complaint = null;
-            return given;
+        @Nullable String problem() {
+            String pendingProblem = problem;
+            problem = null;
+            return pendingProblem;
         }
 
         /** Returns the integer as a Long, or as a string if it exceeds 64 bits. */
@@ -199,9 +199,10 @@ public final class OperationJson {
         /** Returns the decimal number as a Double, or as a string if that would lose precision. */
         static Object exact(String text) {
             double number = Double.parseDouble(text);
-            boolean same = !Double.isInfinite(number)
-                    && (text.length() <= EXACT || new BigDecimal(text).compareTo(BigDecimal.valueOf(number)) == 0);
-            return same ? (Object) number : text;
+            boolean isExact = !Double.isInfinite(number)
+                    && (text.length() <= MAX_EXACT_LENGTH
+                            || new BigDecimal(text).compareTo(BigDecimal.valueOf(number)) == 0);
+            return isExact ? (Object) number : text;
         }
 
         /** Reads the value at the parser's current token and leaves the parser on the value's last token. */
@@ -245,8 +246,8 @@ public final class OperationJson {
                 String name = interner.string(parser.currentName());
                 parser.nextToken();
                 Object value = read(parser);
-                if (map.containsKey(name) && complaint == null) {
-                    complaint = "duplicate map key " + MalformedHistoryException.shown(name)
+                if (map.containsKey(name) && problem == null) {
+                    problem = "duplicate map key " + MalformedHistoryException.abbreviate(name)
                             + "; remove one of the entries";
                 }
                 map.put(name, value);

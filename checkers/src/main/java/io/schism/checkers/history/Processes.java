@@ -29,7 +29,7 @@ final class Processes {
 
     private static final String NEMESIS = "nemesis";
     /** Operations whose completion holds a result in place of the invocation's argument, if any. */
-    private static final Set<String> ANSWERED = Set.of("read", "inc", "add-and-get");
+    private static final Set<String> RETURNS_RESULT = Set.of("read", "inc", "add-and-get");
 
     /** The placeholder number of each process name, from -2 downward. */
     private final Map<String, Integer> names = new HashMap<>();
@@ -38,21 +38,21 @@ final class Processes {
      * Returns the number for a process name: its value if numeric, {@link Operation#NEMESIS}, or a negative
      * placeholder.
      */
-    int named(Object given) {
-        String name = given instanceof Double number && number == Math.rint(number)
+    int named(Object rawName) {
+        String name = rawName instanceof Double number && number == Math.rint(number)
                 ? String.valueOf(number.longValue())
-                : String.valueOf(given);
+                : String.valueOf(rawName);
         if (name.contains(NEMESIS)) {
             return Operation.NEMESIS;
         }
         if (name.length() < 10 && !name.isEmpty() && name.chars().allMatch(digit -> digit >= '0' && digit <= '9')) {
             return Integer.parseInt(name);
         }
-        return names.computeIfAbsent(name, fresh -> Operation.NEMESIS - 1 - names.size());
+        return names.computeIfAbsent(name, newName -> Operation.NEMESIS - 1 - names.size());
     }
 
     /** Returns whether the number is a placeholder rather than a real process number. */
-    static boolean unusual(int process) {
+    static boolean isPlaceholder(int process) {
         return process < Operation.NEMESIS;
     }
 
@@ -62,8 +62,8 @@ final class Processes {
      *
      * @throws MalformedHistoryException if a completion cannot be matched to its invocation
      */
-    List<Operation> settled(List<Operation> operations, HistoryOptions.Order order, Assumptions assumptions) {
-        boolean unusual = false;
+    List<Operation> normalize(List<Operation> operations, HistoryOptions.Order order, Assumptions assumptions) {
+        boolean isPlaceholder = false;
         boolean invoked = false;
         boolean completed = false;
         boolean ascending = true;
@@ -72,7 +72,7 @@ final class Processes {
         for (Operation operation : operations) {
             ascending &= operation.time() >= previousTime;
             previousTime = operation.time();
-            unusual |= unusual(operation.process());
+            isPlaceholder |= isPlaceholder(operation.process());
             highest = Math.max(highest, operation.process());
             boolean invocation = operation.type() == Operation.Type.INVOKE;
             boolean fault = operation.process() == Operation.NEMESIS;
@@ -80,8 +80,8 @@ final class Processes {
             completed |= !invocation && !fault;
         }
         List<Operation> all = operations;
-        if (unusual) {
-            all = numbered(all, highest + 1, invoked);
+        if (isPlaceholder) {
+            all = assignNumbers(all, highest + 1, invoked);
         }
         if (completed && !invoked) {
             assumptions.note(
@@ -93,10 +93,10 @@ final class Processes {
 
     // ---- processes
 
-    private List<Operation> numbered(List<Operation> operations, int free, boolean invoked) {
+    private List<Operation> assignNumbers(List<Operation> operations, int free, boolean invoked) {
         Set<Integer> clients = new LinkedHashSet<>();
         for (Operation operation : operations) {
-            if (unusual(operation.process()) && (!invoked || operation.type() != Operation.Type.INFO)) {
+            if (isPlaceholder(operation.process()) && (!invoked || operation.type() != Operation.Type.INFO)) {
                 clients.add(operation.process());
             }
         }
@@ -106,21 +106,21 @@ final class Processes {
         for (int client : clients) {
             numbers.put(client, next++);
         }
-        Nameless nameless = new Nameless(next);
+        ProcessMatcher matcher = new ProcessMatcher(next);
         List<Operation> all = new ArrayList<>(operations.size());
         for (Operation operation : operations) {
             int process = operation.process();
             if (process == MISSING) {
-                process = invoked ? nameless.process(operation) : next++;
-            } else if (unusual(process)) {
+                process = invoked ? matcher.process(operation) : next++;
+            } else if (isPlaceholder(process)) {
                 process = numbers.getOrDefault(process, Operation.NEMESIS);
             }
-            all.add(with(process, operation));
+            all.add(withProcess(process, operation));
         }
         return all;
     }
 
-    private static Operation with(int process, Operation operation) {
+    private static Operation withProcess(int process, Operation operation) {
         return new Operation(
                 operation.index(),
                 operation.time(),
@@ -135,62 +135,62 @@ final class Processes {
     }
 
     /** Matches operations that have no process, by tracking the pending invocations. */
-    private static final class Nameless {
-        private final Map<Integer, Operation> open = new LinkedHashMap<>();
+    private static final class ProcessMatcher {
+        private final Map<Integer, Operation> pendingByProcess = new LinkedHashMap<>();
         private final Deque<Integer> free = new ArrayDeque<>();
         private int next;
 
-        Nameless(int next) {
+        ProcessMatcher(int next) {
             this.next = next;
         }
 
         int process(Operation operation) {
             if (operation.type() == Operation.Type.INVOKE) {
                 int process = free.isEmpty() ? next++ : free.pop();
-                open.put(process, operation);
+                pendingByProcess.put(process, operation);
                 return process;
             }
-            List<Integer> fitting = open.entrySet().stream()
-                    .filter(invocation -> fits(invocation.getValue(), operation))
+            List<Integer> candidates = pendingByProcess.entrySet().stream()
+                    .filter(invocation -> matches(invocation.getValue(), operation))
                     .map(Map.Entry::getKey)
                     .toList();
-            if (fitting.isEmpty() && operation.type() == Operation.Type.INFO) {
+            if (candidates.isEmpty() && operation.type() == Operation.Type.INFO) {
                 return Operation.NEMESIS;
             }
-            if (fitting.size() != 1) {
+            if (candidates.size() != 1) {
                 throw new MalformedHistoryException("operation " + operation.index() + " ("
                         + operation.type().word() + " "
                         + operation.f() + ") has no process and matches "
-                        + (fitting.isEmpty() ? "no pending operation" : fitting.size() + " pending operations")
+                        + (candidates.isEmpty() ? "no pending operation" : candidates.size() + " pending operations")
                         + "; add \"process\" to each operation");
             }
-            int process = fitting.get(0);
-            open.remove(process);
+            int process = candidates.get(0);
+            pendingByProcess.remove(process);
             if (operation.type() != Operation.Type.INFO) {
                 free.push(process);
             }
             return process;
         }
 
-        private static boolean fits(Operation invocation, Operation completion) {
+        private static boolean matches(Operation invocation, Operation completion) {
             return invocation.f().equals(completion.f())
                     && (invocation.key() == null
                             || completion.key() == null
                             || invocation.key().equals(completion.key()))
-                    && fits(invocation.value(), completion.value());
+                    && matches(invocation.value(), completion.value());
         }
 
         /** Returns whether the two values differ only in parts that were unknown at invocation. */
-        private static boolean fits(@Nullable Object asked, @Nullable Object answered) {
-            if (asked == null || answered == null || asked.equals(answered)) {
+        private static boolean matches(@Nullable Object argument, @Nullable Object result) {
+            if (argument == null || result == null || argument.equals(result)) {
                 return true;
             }
-            if (!(asked instanceof List<?> before && answered instanceof List<?> after)
+            if (!(argument instanceof List<?> before && result instanceof List<?> after)
                     || before.size() != after.size()) {
                 return false;
             }
             for (int i = 0; i < before.size(); i++) {
-                if (!fits(before.get(i), after.get(i))) {
+                if (!matches(before.get(i), after.get(i))) {
                     return false;
                 }
             }
@@ -202,18 +202,19 @@ final class Processes {
 
     /** Synthesizes an invocation for each completion, as early as the order within its process allows. */
     private static List<Operation> invoked(List<Operation> completions) {
-        Map<Integer, Deque<Operation>> ahead = new LinkedHashMap<>();
+        Map<Integer, Deque<Operation>> remainingByProcess = new LinkedHashMap<>();
         for (Operation completion : completions) {
             if (completion.ofClient()) {
-                ahead.computeIfAbsent(completion.process(), process -> new ArrayDeque<>())
+                remainingByProcess
+                        .computeIfAbsent(completion.process(), process -> new ArrayDeque<>())
                         .add(completion);
             }
         }
         List<Operation> all = new ArrayList<>(completions.size() * 2);
-        ahead.values().forEach(own -> all.add(invocation(own.remove())));
+        remainingByProcess.values().forEach(queue -> all.add(invocation(queue.remove())));
         for (Operation completion : completions) {
             all.add(completion);
-            Optional.ofNullable(ahead.get(completion.process()))
+            Optional.ofNullable(remainingByProcess.get(completion.process()))
                     .map(Deque::poll)
                     .ifPresent(next -> all.add(invocation(next)));
         }
@@ -228,7 +229,7 @@ final class Processes {
                 Operation.Type.INVOKE,
                 completion.f(),
                 completion.key(),
-                ANSWERED.contains(completion.f()) && !OperationFields.transaction(completion.value())
+                RETURNS_RESULT.contains(completion.f()) && !OperationFields.isTransaction(completion.value())
                         ? null
                         : completion.value(),
                 null);

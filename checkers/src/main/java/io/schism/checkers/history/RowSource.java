@@ -1,6 +1,6 @@
 package io.schism.checkers.history;
 
-import static io.schism.checkers.history.MalformedHistoryException.shown;
+import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -48,7 +48,7 @@ final class RowSource implements OperationSource {
     /** The operation codes of the key-value model in Porcupine's tests and in MIT 6.5840. */
     private static final Map<String, String> CODES = Map.of("0", "get", "1", "put", "2", "append");
 
-    private static final String RENAME = "name the codes with --rename, such as 0=put,1=get";
+    private static final String RENAME_HINT = "name the codes with --rename, such as 0=put,1=get";
 
     private final Map<String, String> renames;
     private final Processes processes;
@@ -72,7 +72,7 @@ final class RowSource implements OperationSource {
     }
 
     /** Returns whether the first object in the head of a JSON file is a row in this format. */
-    static boolean begins(String head) throws IOException {
+    static boolean matchesHead(String head) throws IOException {
         Set<String> names = new HashSet<>();
         try (JsonParser parser = JsonSource.JSON.createParser(head.getBytes(StandardCharsets.ISO_8859_1))) {
             if (parser.nextToken() == JsonToken.START_ARRAY) {
@@ -88,7 +88,7 @@ final class RowSource implements OperationSource {
                 }
                 parser.skipChildren();
             }
-        } catch (JsonProcessingException cutOff) {
+        } catch (JsonProcessingException truncated) {
             // The head may end inside the first object; the fields up to there decide.
         }
         return CALL.stream().anyMatch(names::contains)
@@ -116,15 +116,15 @@ final class RowSource implements OperationSource {
                 .orElse(null);
     }
 
-    private void add(@Nullable Object given) {
+    private void add(@Nullable Object rawValue) {
         int number = events.size() / 2 + 1;
-        Map<String, @Nullable Object> row = fields(given);
+        Map<String, @Nullable Object> row = fields(rawValue);
         Map<String, @Nullable Object> input = row.get("input") instanceof Map<?, ?> nested ? fields(nested) : row;
-        Object called = take(row, CALL);
-        Object returned = take(row, RETURN);
+        Object callTime = take(row, CALL);
+        Object returnTime = take(row, RETURN);
         Object code = Optional.ofNullable(take(input, NAME)).orElseGet(() -> take(row, NAME));
-        long call = Timestamps.whole(called);
-        long end = Timestamps.whole(returned);
+        long call = Timestamps.integerPart(callTime);
+        long end = Timestamps.integerPart(returnTime);
         if (call < 0 || code == null) {
             throw new IllegalArgumentException("row " + number + " has no " + (call < 0 ? "Call time" : "Input.Op")
                     + "; a row needs Call, Return, Input {Op, Key, Value} and Output {Value}");
@@ -159,27 +159,29 @@ final class RowSource implements OperationSource {
             names.removeAll(OUTCOME);
             names.removeAll(List.of("ok", "success", "unknown"));
             if (!names.isEmpty() && VALUE.stream().noneMatch(names::contains)) {
-                ambiguous("row " + number + ": Output " + shown(map) + " has no field Value; rename the field");
+                markAmbiguous(
+                        "row " + number + ": Output " + abbreviate(map) + " has no field Value; rename the field");
             }
         }
-        boolean echoes =
+        boolean echoesArgument =
                 Set.of("put", "write", "append", "cas", "add", "enqueue").contains(f);
-        timestamps.keepFraction(events.size(), called);
+        timestamps.keepFraction(events.size(), callTime);
         events.add(new Operation(0, call, process, Operation.Type.INVOKE, f, key, read ? null : argument, null));
-        timestamps.keepFraction(events.size(), pending ? called : returned);
-        events.add(new Operation(0, pending ? call : end, process, type, f, key, echoes ? argument : result, null));
+        timestamps.keepFraction(events.size(), pending ? callTime : returnTime);
+        events.add(new Operation(
+                0, pending ? call : end, process, type, f, key, echoesArgument ? argument : result, null));
     }
 
     private String name(Object code) {
-        String given = String.valueOf(code);
-        if (renames.containsKey(given)) {
-            return renames.get(given);
+        String rawValue = String.valueOf(code);
+        if (renames.containsKey(rawValue)) {
+            return renames.get(rawValue);
         }
-        if (CODES.containsKey(given)) {
+        if (CODES.containsKey(rawValue)) {
             assumedCodes = true;
-            return CODES.get(given);
+            return CODES.get(rawValue);
         }
-        String lower = given.toLowerCase(Locale.ROOT);
+        String lower = rawValue.toLowerCase(Locale.ROOT);
         return renames.getOrDefault(lower, lower);
     }
 
@@ -190,19 +192,19 @@ final class RowSource implements OperationSource {
             String f,
             @Nullable Object argument,
             @Nullable Object result,
-            Map<String, @Nullable Object> unread) {
+            Map<String, @Nullable Object> remainingFields) {
         if (code instanceof Long && !renames.containsKey(code.toString()) && CODES.containsKey(code.toString())) {
             // Clerks of MIT 6.5840 record the previous value as the output of an append, which is harmless.
-            boolean fits =
+            boolean valuesMatch =
                     f.equals("get") ? isZero(argument) : !isZero(argument) || (isZero(result) && f.equals("put"));
-            if (!fits) {
-                ambiguous("row " + number + ": Op " + code + " was assumed to be " + f
-                        + ", which does not match its values; " + RENAME);
+            if (!valuesMatch) {
+                markAmbiguous("row " + number + ": Op " + code + " was assumed to be " + f
+                        + ", which does not match its values; " + RENAME_HINT);
             }
         }
-        unread.forEach((field, value) -> {
+        remainingFields.forEach((field, value) -> {
             if (!isZero(value) && !field.endsWith("id") && !field.startsWith("seq")) {
-                ambiguous("row " + number + ": the meaning of the Input field " + shown(field)
+                markAmbiguous("row " + number + ": the meaning of the Input field " + abbreviate(field)
                         + " is not known; remove it if it does not affect the result");
             }
         });
@@ -240,17 +242,18 @@ final class RowSource implements OperationSource {
                 || !(SUCCESS.contains(status) || (READS.contains(f) && ABSENT.contains(status)))) {
             return Operation.Type.INFO;
         }
-        boolean refused = Boolean.FALSE.equals(response.get("ok")) || Boolean.FALSE.equals(response.get("success"));
+        boolean reportedFailure =
+                Boolean.FALSE.equals(response.get("ok")) || Boolean.FALSE.equals(response.get("success"));
         if (f.equals("cas")) {
-            return refused || Boolean.FALSE.equals(output) ? Operation.Type.FAIL : Operation.Type.OK;
+            return reportedFailure || Boolean.FALSE.equals(output) ? Operation.Type.FAIL : Operation.Type.OK;
         }
         // Go serializes an unused compare-and-set flag as false, so the flag must not invalidate a value that was read.
-        return refused && !(READS.contains(f) && !isZero(response.get("value")))
+        return reportedFailure && !(READS.contains(f) && !isZero(response.get("value")))
                 ? Operation.Type.INFO
                 : Operation.Type.OK;
     }
 
-    private void ambiguous(String reason) {
+    private void markAmbiguous(String reason) {
         if (ambiguity == null) {
             ambiguity = reason;
         }
@@ -291,7 +294,7 @@ final class RowSource implements OperationSource {
             order.add(i);
         }
         order.sort(Comparator.<Integer>comparingLong(i -> events.get(i).time()).thenComparingInt(i -> i % 2));
-        int unused =
+        int nextProcess =
                 Math.max(0, events.stream().mapToInt(Operation::process).max().orElse(0)) + 1;
         int[] processOfRow = new int[events.size() / 2];
         Set<Integer> busy = new HashSet<>();
@@ -299,7 +302,7 @@ final class RowSource implements OperationSource {
         for (int i : order) {
             Operation event = events.get(i);
             if (event.type() == Operation.Type.INVOKE) {
-                processOfRow[i / 2] = busy.add(event.process()) ? event.process() : unused++;
+                processOfRow[i / 2] = busy.add(event.process()) ? event.process() : nextProcess++;
             } else if (event.type() != Operation.Type.INFO) {
                 busy.remove(processOfRow[i / 2]);
             }
@@ -326,7 +329,7 @@ final class RowSource implements OperationSource {
             assumptions.initial(zero);
         }
         if (ambiguity != null) {
-            assumptions.ambiguous(ambiguity);
+            assumptions.markAmbiguous(ambiguity);
         }
     }
 }

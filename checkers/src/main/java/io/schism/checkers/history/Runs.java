@@ -36,15 +36,15 @@ final class Runs {
     }
 
     private static boolean shareProcess(List<List<Operation>> runs) {
-        Set<Integer> earlier = new HashSet<>();
+        Set<Integer> earlierProcesses = new HashSet<>();
         for (List<Operation> run : runs) {
             Set<Integer> processes = new HashSet<>();
             run.forEach(operation -> processes.add(operation.process()));
             processes.remove(Operation.NEMESIS);
-            if (processes.stream().anyMatch(earlier::contains)) {
+            if (processes.stream().anyMatch(earlierProcesses::contains)) {
                 return true;
             }
-            earlier.addAll(processes);
+            earlierProcesses.addAll(processes);
         }
         return false;
     }

@@ -20,7 +20,7 @@ final class TextSource implements OperationSource {
             Pattern.compile("(?:^|\\s)(\\S+)\\s+:(invoke|ok|fail|info)\\s+:?([^\\s\"(\\[{]+)(?:\\s+(.*))?$");
 
     /** Matches the start of an operation line. */
-    private static final Pattern MEANT = Pattern.compile("^(\\d+|:\\S+)\\s+:?(\\S+)\\s+:.*");
+    private static final Pattern OPERATION_PREFIX = Pattern.compile("^(\\d+|:\\S+)\\s+:?(\\S+)\\s+:.*");
 
     private static final Pattern RUN_ENDS = Pattern.compile(
             "jepsen\\.core\\W+(Run complete|Analyzing|Analysis complete)|^\\W*(Analyzing|Not linearizable|Analysis invalid"
@@ -29,17 +29,17 @@ final class TextSource implements OperationSource {
     private static final Pattern WORKER_STARTS = Pattern.compile("Worker \\d+ starting");
 
     /** The loggers through which Jepsen reports operations as they happen. */
-    private static final Pattern LIVE = Pattern.compile("jepsen\\.(util|print)\\b|jepsen (worker|nemesis)");
+    private static final Pattern LIVE_LOGGER = Pattern.compile("jepsen\\.(util|print)\\b|jepsen (worker|nemesis)");
 
     private final String name;
     private final Lines in;
     private final EdnParser parser;
     private final OperationFields fields;
     private long line;
-    private long position;
-    private boolean any;
+    private long nextIndex;
+    private boolean foundOperation;
     private boolean inAnalysis;
-    private long quoted;
+    private long quotedLines;
 
     TextSource(String name, Reader in, OperationFields fields) {
         this.name = name;
@@ -61,17 +61,17 @@ final class TextSource implements OperationSource {
             if (!operation.find()) {
                 otherLine(text);
             } else if (inAnalysis
-                    && !LIVE.matcher(text).region(0, operation.start()).find()) {
-                quoted++;
+                    && !LIVE_LOGGER.matcher(text).region(0, operation.start()).find()) {
+                quotedLines++;
             } else {
                 if (inAnalysis) {
                     beginRun();
                 }
-                any = true;
+                foundOperation = true;
                 return operation(operation);
             }
         }
-        if (!any && line > 0) {
+        if (!foundOperation && line > 0) {
             throw new MalformedHistoryException(
                     name
                             + " contains no operations; expected one per line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
@@ -83,44 +83,44 @@ final class TextSource implements OperationSource {
         if (RUN_BEGINS.matcher(text).find()
                 || (inAnalysis && WORKER_STARTS.matcher(text).find())) {
             beginRun();
-        } else if (position > 0 && RUN_ENDS.matcher(text).find()) {
+        } else if (nextIndex > 0 && RUN_ENDS.matcher(text).find()) {
             inAnalysis = true;
         } else if (!inAnalysis) {
-            Matcher meant = MEANT.matcher(text);
-            if (meant.matches()) {
+            Matcher prefix = OPERATION_PREFIX.matcher(text);
+            if (prefix.matches()) {
                 throw MalformedHistoryException.at(
-                        name, line, 1, "type (" + meant.group(2) + ") must be one of :invoke, :ok, :fail, :info");
+                        name, line, 1, "type (" + prefix.group(2) + ") must be one of :invoke, :ok, :fail, :info");
             }
         }
     }
 
     private void beginRun() {
         inAnalysis = false;
-        position = 0;
+        nextIndex = 0;
     }
 
     @Override
     public void describe(Assumptions assumptions) {
-        if (quoted > 0) {
-            assumptions.note("skipped " + quoted + (quoted == 1 ? " line" : " lines")
+        if (quotedLines > 0) {
+            assumptions.note("skipped " + quotedLines + (quotedLines == 1 ? " line" : " lines")
                     + " in which the log's analysis quotes operations");
         }
     }
 
-    private Operation operation(Matcher found) throws IOException {
+    private Operation operation(Matcher match) throws IOException {
         fields.clear();
-        String process = found.group(1);
+        String process = match.group(1);
         fields.set("process", process.startsWith(":") ? process.substring(1) : process, null);
-        fields.set("type", found.group(2), null);
-        fields.set("f", found.group(3).equals("nil") ? null : found.group(3), null);
-        if (found.group(4) != null) {
-            EdnParser rest = parser.of(found.group(4), line, found.start(4) + 1L);
-            fields.set("value", rest.value(), rest.complaint());
+        fields.set("type", match.group(2), null);
+        fields.set("f", match.group(3).equals("nil") ? null : match.group(3), null);
+        if (match.group(4) != null) {
+            EdnParser rest = parser.of(match.group(4), line, match.start(4) + 1L);
+            fields.set("value", rest.value(), rest.problem());
             String error = rest.rest();
             fields.set("error", error.isEmpty() ? null : error, null);
         }
         try {
-            return fields.operation(position++);
+            return fields.operation(nextIndex++);
         } catch (MalformedHistoryException e) {
             throw MalformedHistoryException.at(name, line, 1, e.getMessage());
         }

@@ -16,7 +16,7 @@ import java.util.Map;
  */
 final class TimeOrder {
     /** The number of late invocations below which their share is not significant. */
-    private static final int FEW = 10;
+    private static final int MIN_LATE_INVOCATIONS = 10;
 
     private TimeOrder() {}
 
@@ -26,13 +26,14 @@ final class TimeOrder {
      * @throws MalformedHistoryException if {@link Order#TIME} is requested and the timestamps give no order
      */
     static List<Operation> apply(List<Operation> operations, Order order, Assumptions assumptions) {
-        if (order == Order.LINES || (order == Order.AUTO && !(inverted(operations) && contradicted(operations)))) {
+        if (order == Order.LINES
+                || (order == Order.AUTO && !(hasInversion(operations) && contradictsLineOrder(operations)))) {
             return operations;
         }
         String problem;
         if (operations.stream().allMatch(operation -> !needsTime(operation) || operation.time() >= 0)) {
             List<Operation> sorted = sorted(operations);
-            if (paired(sorted)) {
+            if (canBePaired(sorted)) {
                 assumptions.note(
                         (order == Order.AUTO ? "the lines are not in time order, so operations" : "operations")
                                 + " were sorted and numbered by timestamp, assuming one clock; use --order lines to keep the line order");
@@ -45,7 +46,7 @@ final class TimeOrder {
         if (order == Order.TIME) {
             throw new MalformedHistoryException("--order time is not possible: " + problem);
         }
-        assumptions.ambiguous("the lines are not in time order, and " + problem
+        assumptions.markAmbiguous("the lines are not in time order, and " + problem
                 + "; split the file if it holds several runs, or pass --order lines if the line order is correct");
         return operations;
     }
@@ -53,7 +54,7 @@ final class TimeOrder {
     /** Returns the operations of a file without invocations in the order of their completion. */
     static List<Operation> ofCompletions(List<Operation> completions, Order order, Assumptions assumptions) {
         if (order == Order.LINES
-                || !inverted(completions)
+                || !hasInversion(completions)
                 || completions.stream().anyMatch(operation -> operation.ofClient() && operation.time() < 0)) {
             return completions;
         }
@@ -72,7 +73,7 @@ final class TimeOrder {
     }
 
     /** Returns whether any timestamp is below an earlier one. */
-    private static boolean inverted(List<Operation> operations) {
+    private static boolean hasInversion(List<Operation> operations) {
         long latest = -1;
         for (Operation operation : operations) {
             if (operation.time() >= latest) {
@@ -85,7 +86,7 @@ final class TimeOrder {
     }
 
     /** Returns whether the inversions are too large or too frequent to be explained by logging delay. */
-    private static boolean contradicted(List<Operation> operations) {
+    private static boolean contradictsLineOrder(List<Operation> operations) {
         Map<Integer, Long> latestAtInvocation = new HashMap<>();
         long earliest = Long.MAX_VALUE;
         long latest = -1;
@@ -125,7 +126,7 @@ final class TimeOrder {
         }
         // Without any concurrency in the lines, both lines of an operation were written when it had completed.
         return (!concurrent && lateInvocations > 0)
-                || (lateInvocations >= FEW && lateInvocations > invocations / 4)
+                || (lateInvocations >= MIN_LATE_INVOCATIONS && lateInvocations > invocations / 4)
                 || completionDelay > (latest - earliest) / 10;
     }
 
@@ -176,7 +177,8 @@ final class TimeOrder {
      * interleaving would invent a real-time order between them, so the second continues under a new number.
      */
     private static void markHandovers(Operation[] events, long[] times, Integer[] order, Tie[] ties) {
-        int unused = Arrays.stream(events).mapToInt(Operation::process).max().orElse(0) + 1;
+        int nextProcess =
+                Arrays.stream(events).mapToInt(Operation::process).max().orElse(0) + 1;
         Map<Integer, Integer> previous = new HashMap<>();
         Map<Integer, Integer> numbers = new HashMap<>();
         long handoverTime = -1;
@@ -197,14 +199,14 @@ final class TimeOrder {
                     ties[before] = Tie.HANDOVER;
                     ties[i] = Tie.HANDOVER;
                 } else {
-                    numbers.put(process, unused++);
+                    numbers.put(process, nextProcess++);
                 }
             }
             events[i] = events[i].withProcess(numbers.getOrDefault(process, process));
         }
     }
 
-    private static boolean paired(List<Operation> operations) {
+    private static boolean canBePaired(List<Operation> operations) {
         try {
             History.of(operations);
             return true;

@@ -17,11 +17,11 @@ final class Timestamps {
     private final Map<Long, Double> fractions = new HashMap<>();
 
     /** Returns the integer part of a number, the epoch nanoseconds of an RFC 3339 date, or -1 for anything else. */
-    static long whole(@Nullable Object given) {
-        if (given instanceof Number number) {
+    static long integerPart(@Nullable Object timestamp) {
+        if (timestamp instanceof Number number) {
             return Math.max(-1, number.longValue());
         }
-        if (!(given instanceof String text)) {
+        if (!(timestamp instanceof String text)) {
             return -1;
         }
         try {
@@ -36,11 +36,12 @@ final class Timestamps {
     }
 
     /** Remembers the fraction, if any, of the timestamp of the operation at this index. */
-    void keepFraction(long position, @Nullable Object given) {
+    void keepFraction(long index, @Nullable Object timestamp) {
         // The parsers return a decimal number as text if it has more digits than a double.
-        Object number = given instanceof String text && text.matches("\\d+\\.\\d+") ? Double.valueOf(text) : given;
+        Object number =
+                timestamp instanceof String text && text.matches("\\d+\\.\\d+") ? Double.valueOf(text) : timestamp;
         if (number instanceof Double time && time % 1 > 0) {
-            fractions.put(position, time % 1);
+            fractions.put(index, time % 1);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.schism.checkers.ids;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -33,8 +33,8 @@ public final class UniqueIds implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        Map<Owner, Operation> first = new HashMap<>();
+        ViolationCollector findings = new ViolationCollector(NAME);
+        Map<KeyedId, Operation> first = new HashMap<>();
         long invoked = 0;
         long acknowledged = 0;
         for (Operation operation : history.operations()) {
@@ -50,10 +50,10 @@ public final class UniqueIds implements Checker {
             acknowledged++;
             Object id = operation.value();
             if (id == null) {
-                findings.unfit(operation, "the value is missing; record the generated ID");
+                findings.malformed(operation, "the value is missing; record the generated ID");
                 continue;
             }
-            Operation before = first.putIfAbsent(new Owner(operation.key(), id), operation);
+            Operation before = first.putIfAbsent(new KeyedId(operation.key(), id), operation);
             if (before != null) {
                 findings.add(
                         "duplicate-id",
@@ -70,9 +70,9 @@ public final class UniqueIds implements Checker {
         return findings.result(
                 details,
                 acknowledged == 0 ? "no ID was generated" : null,
-                "no duplicates in " + Amounts.count(acknowledged, "generated ID")
+                "no duplicates in " + Formats.count(acknowledged, "generated ID")
                         + (first.keySet().stream().anyMatch(owner -> owner.key() != null) ? ", checked per key" : ""));
     }
 
-    private record Owner(@Nullable Object key, Object id) {}
+    private record KeyedId(@Nullable Object key, Object id) {}
 }

@@ -1,17 +1,17 @@
 package io.schism.checkers.kubernetes;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.watch.KnownChanges;
-import io.schism.checkers.watch.KnownChanges.Before;
+import io.schism.checkers.watch.KnownChanges.PriorState;
 import io.schism.checkers.watch.Watch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,7 +61,7 @@ public final class ApiObjects implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         History watches = History.of(
-                history.operations().stream().map(ApiObjects::asWatched).toList());
+                history.operations().stream().map(ApiObjects::toWatchFormat).toList());
         CheckResult watch = renamed(history, new Watch().check(watches, budget));
         CheckResult objects = new Pass(history, watches).run();
         // A missed event explains a stale cache, so it comes first.
@@ -70,7 +70,7 @@ public final class ApiObjects implements Checker {
     }
 
     /** Converts an operation to the format of {@link Watch}. */
-    private static Operation asWatched(Operation operation) {
+    private static Operation toWatchFormat(Operation operation) {
         String f =
                 switch (operation.f()) {
                     case "create", "update" -> "put";
@@ -97,8 +97,8 @@ public final class ApiObjects implements Checker {
             String title = late ? "early-bookmark" : NAMES.getOrDefault(each.title(), "wrong-event");
             String description =
                     each.contradiction().substring(each.contradiction().indexOf(": ") + 2);
-            String sentence = label(title) + description + (late ? ", which it delivered later" : "");
-            evidence.add(new Evidence(title, sentence, sentence, each.operations(), each.details(), each.drawing()));
+            String message = label(title) + description + (late ? ", which it delivered later" : "");
+            evidence.add(new Evidence(title, message, message, each.operations(), each.details(), each.drawing()));
         }
         String reason = evidence.isEmpty()
                 ? watch.reason()
@@ -143,11 +143,11 @@ public final class ApiObjects implements Checker {
         private static final long UNSEEN = Long.MAX_VALUE;
 
         private final History history;
-        private final Findings findings = new Findings("objects");
+        private final ViolationCollector findings = new ViolationCollector("objects");
         private final KnownChanges known;
         private final Map<Object, Long> written;
         /** Maps each history index to the highest revision that any client had observed before that operation. */
-        private final long[] told;
+        private final long[] highestObserved;
 
         private long lists;
         private long cachedLists;
@@ -157,25 +157,25 @@ public final class ApiObjects implements Checker {
             this.history = history;
             this.known = KnownChanges.of(watches);
             this.written = known.written();
-            this.told = new long[history.size()];
+            this.highestObserved = new long[history.size()];
         }
 
         CheckResult run() {
             long highest = 0;
             for (int i = 0; i < history.size(); i++) {
                 Operation operation = history.get(i);
-                told[i] = highest;
+                highestObserved[i] = highest;
                 if (!operation.ofClient() || !(operation.value() instanceof Map<?, ?> value)) {
                     continue;
                 }
                 if (operation.type() == Operation.Type.OK) {
-                    judge(i, operation, value);
+                    checkResponse(i, operation, value);
                     highest = Math.max(highest, Math.max(number(value, "revision"), number(value, "at")));
                 } else if (operation.type() == Operation.Type.FAIL) {
-                    refused(i, operation, value);
+                    checkFailedWrite(i, operation, value);
                 }
             }
-            vanished();
+            checkLeases();
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("lists", lists);
             details.put("cachedLists", cachedLists);
@@ -183,16 +183,16 @@ public final class ApiObjects implements Checker {
             return findings.result(
                     details,
                     lists + cachedLists == 0 ? "no list succeeded" : null,
-                    "no violation in " + Amounts.count(lists, "list") + ", " + Amounts.count(cachedLists, "cached list")
-                            + " and " + Amounts.count(writes, "conditional write"));
+                    "no violation in " + Formats.count(lists, "list") + ", " + Formats.count(cachedLists, "cached list")
+                            + " and " + Formats.count(writes, "conditional write"));
         }
 
-        private void judge(int place, Operation operation, Map<?, ?> value) {
+        private void checkResponse(int index, Operation operation, Map<?, ?> value) {
             switch (operation.f()) {
-                case "create", "update", "delete" -> written(place, operation, value);
+                case "create", "update", "delete" -> written(index, operation, value);
                 case "list", "cached-list" -> {
                     if (value.get("objects") instanceof Map<?, ?> objects) {
-                        listed(place, operation, value, objects);
+                        checkList(index, operation, value, objects);
                     }
                 }
                 default -> {
@@ -201,27 +201,28 @@ public final class ApiObjects implements Checker {
             }
         }
 
-        private void listed(int place, Operation operation, Map<?, ?> value, Map<?, ?> objects) {
+        private void checkList(int index, Operation operation, Map<?, ?> value, Map<?, ?> objects) {
             boolean cached = operation.f().equals("cached-list");
             cachedLists += cached ? 1 : 0;
             lists += cached ? 0 : 1;
             long at = number(value, "at");
-            String who = (cached ? "cached list " : "list ") + operation.origin();
-            long due = told[history.pairOf(place)];
-            if (at < due) {
+            String subject = (cached ? "cached list " : "list ") + operation.origin();
+            long minRevision = highestObserved[history.pairOf(index)];
+            if (at < minRevision) {
                 findings.add(
                         cached ? "stale-cache" : "stale-list",
-                        label(cached ? "stale-cache" : "stale-list") + who + " returned revision " + at
-                                + Amounts.at(operation.time()) + ", but revision " + due
+                        label(cached ? "stale-cache" : "stale-list") + subject + " returned revision " + at
+                                + Formats.at(operation.time()) + ", but revision " + minRevision
                                 + " had been returned before the request was sent",
-                        shown(place, value, Set.of()),
+                        evidence(index, value, Set.of()),
                         Map.of("revision", at));
             }
             Set<String> keys = new TreeSet<>(known.keys());
             objects.keySet().forEach(key -> keys.add(String.valueOf(key)));
             for (String key : keys) {
                 Object found = objects.get(key);
-                Before before = known.before(key, at + 1, found == null ? UNSEEN : written.getOrDefault(found, UNSEEN));
+                PriorState before =
+                        known.before(key, at + 1, found == null ? UNSEEN : written.getOrDefault(found, UNSEEN));
                 if (!before.known() || Objects.equals(before.value(), found)) {
                     continue;
                 }
@@ -231,10 +232,10 @@ public final class ApiObjects implements Checker {
                         : found == null ? "incomplete-list" : newer ? "mixed-list" : "stale-list";
                 findings.add(
                         title,
-                        label(title) + who + " returned " + object(key, found) + " for revision " + at
-                                + Amounts.at(operation.time()) + "; expected " + object(key, before.value())
+                        label(title) + subject + " returned " + object(key, found) + " for revision " + at
+                                + Formats.at(operation.time()) + "; expected " + object(key, before.value())
                                 + (before.value() == null ? "" : " (mod_revision=" + before.revision() + ")"),
-                        shown(place, value, Set.of(key)),
+                        evidence(index, value, Set.of(key)),
                         Map.of("revision", at, "key", key));
                 return;
             }
@@ -244,23 +245,23 @@ public final class ApiObjects implements Checker {
             return value == null ? "no " + key : key + "=" + Literal.of(value);
         }
 
-        private void written(int place, Operation operation, Map<?, ?> value) {
+        private void written(int index, Operation operation, Map<?, ?> value) {
             writes++;
             long revision = number(value, "revision");
             String key = String.valueOf(value.get("key"));
-            long due = told[history.pairOf(place)];
+            long minRevision = highestObserved[history.pairOf(index)];
             String request = operation.f() + " " + key + " " + operation.origin();
-            String acknowledged = " returned revision " + revision + Amounts.at(operation.time());
-            if (revision <= due) {
+            String acknowledged = " returned revision " + revision + Formats.at(operation.time());
+            if (revision <= minRevision) {
                 add(
                         "lost-update",
-                        place,
-                        request + acknowledged + ", but revision " + due
+                        index,
+                        request + acknowledged + ", but revision " + minRevision
                                 + " had been returned before the request was sent",
                         revision);
             }
             boolean create = operation.f().equals("create");
-            Before before = known.before(key, revision, create ? UNSEEN : number(value, "expected"));
+            PriorState before = known.before(key, revision, create ? UNSEEN : number(value, "expected"));
             if (!before.known()) {
                 return;
             }
@@ -268,7 +269,7 @@ public final class ApiObjects implements Checker {
                 if (before.value() != null) {
                     add(
                             "double-create",
-                            place,
+                            index,
                             request + acknowledged + ", but the key already existed (mod_revision=" + before.revision()
                                     + ")",
                             revision);
@@ -276,7 +277,7 @@ public final class ApiObjects implements Checker {
             } else if (before.value() == null || before.revision() != number(value, "expected")) {
                 add(
                         "lost-update",
-                        place,
+                        index,
                         request + " required mod_revision=" + number(value, "expected") + " and" + acknowledged
                                 + ", but "
                                 + (before.value() == null
@@ -288,38 +289,38 @@ public final class ApiObjects implements Checker {
         }
 
         /** Checks that a failed write, whether rejected or never sent, changed nothing. */
-        private void refused(int place, Operation operation, Map<?, ?> value) {
-            Object wanted = value.get("value");
-            Long revision = wanted == null ? null : written.get(wanted);
+        private void checkFailedWrite(int index, Operation operation, Map<?, ?> value) {
+            Object newValue = value.get("value");
+            Long revision = newValue == null ? null : written.get(newValue);
             if (revision != null) {
                 add(
                         "failed-write-applied",
-                        place,
-                        operation.f() + " " + object(String.valueOf(value.get("key")), wanted) + " "
+                        index,
+                        operation.f() + " " + object(String.valueOf(value.get("key")), newValue) + " "
                                 + operation.origin() + " failed"
                                 + (operation.error() == null ? "" : " (" + operation.error() + ")")
-                                + Amounts.at(operation.time()) + ", but appears at revision " + revision,
+                                + Formats.at(operation.time()) + ", but appears at revision " + revision,
                         revision);
             }
         }
 
-        private void add(String title, int place, String sentence, long revision) {
+        private void add(String title, int index, String message, long revision) {
             findings.add(
                     title,
-                    label(title) + sentence,
-                    List.of(history.get(history.pairOf(place)), history.get(place)),
+                    label(title) + message,
+                    List.of(history.get(history.pairOf(index)), history.get(index)),
                     Map.of("revision", revision));
         }
 
         /** Checks that leased objects live for their whole TTL. Skipped if the history has a clock fault. */
-        private void vanished() {
+        private void checkLeases() {
             if (history.operations().stream()
                     .anyMatch(
                             operation -> !operation.ofClient() && operation.f().equals("clock"))) {
                 return;
             }
             Map<String, TreeSet<Long>> ends = new HashMap<>();
-            Map<String, Long> toldOf = new HashMap<>();
+            Map<String, Long> deletionTimes = new HashMap<>();
             for (Operation operation : history.operations()) {
                 events(operation).stream()
                         .filter(event -> "delete".equals(event.get("type")))
@@ -327,7 +328,7 @@ public final class ApiObjects implements Checker {
                             String key = String.valueOf(event.get("key"));
                             long revision = number(event, "revision");
                             ends.computeIfAbsent(key, each -> new TreeSet<>()).add(revision);
-                            toldOf.merge(key + "@" + revision, operation.time(), Math::min);
+                            deletionTimes.merge(key + "@" + revision, operation.time(), Math::min);
                         });
             }
             for (int i = 0; i < history.size(); i++) {
@@ -340,12 +341,12 @@ public final class ApiObjects implements Checker {
                 String key = String.valueOf(value.get("key"));
                 Long end = ends.getOrDefault(key, new TreeSet<>()).higher(number(value, "revision"));
                 long until = history.get(history.pairOf(i)).time() + number(value, "life") * 1_000_000;
-                if (end != null && toldOf.getOrDefault(key + "@" + end, until) < until) {
+                if (end != null && deletionTimes.getOrDefault(key + "@" + end, until) < until) {
                     add(
                             "lease-expired-early",
                             i,
                             key + " was deleted at revision " + end + ", when its lease had at least "
-                                    + Amounts.duration(until - toldOf.getOrDefault(key + "@" + end, until))
+                                    + Formats.duration(until - deletionTimes.getOrDefault(key + "@" + end, until))
                                     + " of its TTL left",
                             end);
                 }
@@ -353,8 +354,8 @@ public final class ApiObjects implements Checker {
         }
 
         /** Returns the invocation and completion of a list, reduced to these keys. */
-        private List<Operation> shown(int place, Map<?, ?> value, Set<String> keys) {
-            Operation whole = history.get(place);
+        private List<Operation> evidence(int index, Map<?, ?> value, Set<String> keys) {
+            Operation whole = history.get(index);
             Map<String, @Nullable Object> part = new LinkedHashMap<>();
             part.put("at", value.get("at"));
             Map<String, @Nullable Object> objects = new LinkedHashMap<>();
@@ -362,7 +363,7 @@ public final class ApiObjects implements Checker {
                 keys.forEach(key -> objects.put(key, all.get(key)));
             }
             part.put("objects", objects);
-            return List.of(history.get(history.pairOf(place)), whole.withKeyAndValue(whole.key(), part));
+            return List.of(history.get(history.pairOf(index)), whole.withKeyAndValue(whole.key(), part));
         }
 
         private static long number(Map<?, ?> value, String field) {

@@ -1,10 +1,10 @@
 package io.schism.checkers.lease;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.time.Duration;
@@ -88,7 +88,7 @@ public final class Lease implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME, budget);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Terms terms = new Terms(history);
         Map<@Nullable Object, LeaseGroup> groups = new HashMap<>();
         long present = 0;
@@ -99,17 +99,17 @@ public final class Lease implements Checker {
                 continue;
             }
             if (operation.time() < 0) {
-                findings.unfit(operation, "it has no timestamp, which the lease checker requires");
+                findings.malformed(operation, "it has no timestamp, which the lease checker requires");
                 break;
             }
             LeaseGroup group = groups.computeIfAbsent(
                     operation.key(), name -> new LeaseGroup(history, slack.toNanos(), terms, findings));
-            group.take(i, operation);
+            group.apply(i, operation);
             if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
                 Set<Long> missing = LeaseGroup.missing(operation);
                 absent += missing.size();
                 present += group.size() - missing.size();
-                judge(history, i, missing, group, findings);
+                checkRead(history, i, missing, group, findings);
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -122,49 +122,53 @@ public final class Lease implements Checker {
         return findings.result(
                 details,
                 present + absent == 0 ? "no key was read" : null,
-                "no key expired early or outlived its lease in " + Amounts.count(present + absent, "key read"));
+                "no key expired early or outlived its lease in " + Formats.count(present + absent, "key read"));
     }
 
-    private void judge(History history, int position, Set<Long> missing, LeaseGroup group, Findings findings) {
-        Operation completion = history.get(position);
-        int began = history.pairOf(position);
-        Operation invocation = history.get(began);
+    private void checkRead(
+            History history, int index, Set<Long> missing, LeaseGroup group, ViolationCollector findings) {
+        Operation completion = history.get(index);
+        int invocationIndex = history.pairOf(index);
+        Operation invocation = history.get(invocationIndex);
         List<LeasedKey> early = new ArrayList<>();
         List<LeasedKey> late = new ArrayList<>();
-        long at = Terms.position(completion);
+        long revision = Terms.revision(completion);
         for (int number = 0; number < group.size(); number++) {
             LeasedKey key = group.get(number);
             if (missing.contains((long) number)) {
-                if (!mayEndEarly.test(completion.time()) && key.surelyThere(began, completion.time(), at)) {
+                if (!mayEndEarly.test(completion.time())
+                        && key.mustExist(invocationIndex, completion.time(), revision)) {
                     early.add(key);
                 }
-            } else if (!mayOutlive.test(completion.time()) && key.surelyGone(began, invocation.time())) {
+            } else if (!mayOutlive.test(completion.time()) && key.mustBeAbsent(invocationIndex, invocation.time())) {
                 late.add(key);
             }
         }
         String reader = "read " + completion.origin();
-        String when = Amounts.at(completion.time());
+        String when = Formats.at(completion.time());
         if (!early.isEmpty()) {
-            long left = early.stream()
-                    .mapToLong(key -> key.surelyUntil(at) - completion.time())
+            long remainingTtl = early.stream()
+                    .mapToLong(key -> key.earliestExpiry(revision) - completion.time())
                     .min()
                     .orElse(0);
             findings.add(
                     "expired-early",
-                    "Lease expired early: " + reader + " did not find " + group.words(completion.key(), early.size())
-                            + when + ", with at least " + millis(left) + " ms of the TTL left",
+                    "Lease expired early: " + reader + " did not find "
+                            + group.describeKeys(completion.key(), early.size()) + when + ", with at least "
+                            + millis(remainingTtl) + " ms of the TTL left",
                     early.get(0).evidence(invocation, completion),
                     Map.of("leases", (long) early.size()));
         }
         if (!late.isEmpty()) {
-            long over = late.stream()
-                    .mapToLong(key -> invocation.time() - key.perhapsUntil())
+            long overrun = late.stream()
+                    .mapToLong(key -> invocation.time() - key.latestExpiry())
                     .min()
                     .orElse(0);
             findings.add(
                     "expired-late",
-                    "Lease expired late: " + reader + " still found " + group.words(completion.key(), late.size())
-                            + when + ", at least " + millis(over) + " ms after the lease had ended",
+                    "Lease expired late: " + reader + " still found "
+                            + group.describeKeys(completion.key(), late.size()) + when + ", at least " + millis(overrun)
+                            + " ms after the lease had ended",
                     late.get(0).evidence(invocation, completion),
                     Map.of("leases", (long) late.size()));
         }

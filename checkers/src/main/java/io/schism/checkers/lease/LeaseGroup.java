@@ -1,7 +1,7 @@
 package io.schism.checkers.lease;
 
-import io.schism.checkers.Amounts;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Leases that are granted, kept alive and revoked together. Most groups have a single lease. Not thread-safe. */
 final class LeaseGroup {
-    private static final int MOST_LEASES = 100_000;
+    private static final int MAX_LEASES = 100_000;
 
     private final History history;
     private final long slack;
     private final Terms terms;
-    private final Findings findings;
+    private final ViolationCollector findings;
     private final List<LeasedKey> keys = new ArrayList<>();
 
-    LeaseGroup(History history, long slack, Terms terms, Findings findings) {
+    LeaseGroup(History history, long slack, Terms terms, ViolationCollector findings) {
         this.history = history;
         this.slack = slack;
         this.terms = terms;
@@ -43,68 +43,68 @@ final class LeaseGroup {
         return keys.get(number);
     }
 
-    void take(int position, Operation operation) {
+    void apply(int index, Operation operation) {
         switch (operation.f()) {
-            case "grant" -> grant(position, operation);
-            case "keep-alive" -> keepAlive(position, operation);
-            case "revoke" -> keys.forEach(key -> key.revoke(position, operation));
+            case "grant" -> grant(index, operation);
+            case "keep-alive" -> keepAlive(index, operation);
+            case "revoke" -> keys.forEach(key -> key.revoke(index, operation));
             default -> {
                 // Lease checks the reads.
             }
         }
     }
 
-    private void grant(int position, Operation operation) {
+    private void grant(int index, Operation operation) {
         if (operation.value() instanceof Map<?, ?> map && map.get("leases") instanceof Long size) {
-            if (size < 1 || size > MOST_LEASES) {
-                findings.undecidable(operation, "\"leases\" (" + size + ") must be from 1 to " + MOST_LEASES);
+            if (size < 1 || size > MAX_LEASES) {
+                findings.undecidable(operation, "\"leases\" (" + size + ") must be from 1 to " + MAX_LEASES);
                 return;
             }
             grow(size);
         }
         Long ttl = null;
         if (operation.type() == Operation.Type.OK) {
-            Operation invocation = history.get(history.pairOf(position));
+            Operation invocation = history.get(history.pairOf(index));
             ttl = ttl(operation) == null ? ttl(invocation) : ttl(operation);
             if (ttl == null) {
                 findings.undecidable(invocation, "a grant needs {\"ttl\": milliseconds}");
             }
         }
         for (LeasedKey key : keys) {
-            key.grant(position, operation, ttl);
+            key.grant(index, operation, ttl);
         }
     }
 
-    private void keepAlive(int position, Operation operation) {
+    private void keepAlive(int index, Operation operation) {
         Set<Long> gone = numbers(operation, "gone");
-        int wrongly = 0;
+        int revokedLeases = 0;
         for (int number = 0; number < keys.size(); number++) {
             LeasedKey key = keys.get(number);
             if (gone.contains((long) number)) {
-                key.keepAlive(position, operation, Operation.Type.FAIL);
+                key.keepAlive(index, operation, Operation.Type.FAIL);
                 continue;
             }
-            if (operation.type() == Operation.Type.OK && key.revokedBefore(position)) {
-                wrongly++;
+            if (operation.type() == Operation.Type.OK && key.revokedBefore(index)) {
+                revokedLeases++;
             }
-            key.keepAlive(position, operation, operation.type());
+            key.keepAlive(index, operation, operation.type());
         }
-        if (wrongly > 0) {
-            renewedAfterRevocation(position, operation, wrongly);
+        if (revokedLeases > 0) {
+            renewedAfterRevocation(index, operation, revokedLeases);
         }
     }
 
-    private void renewedAfterRevocation(int position, Operation renewal, int leases) {
+    private void renewedAfterRevocation(int index, Operation renewal, int leases) {
         Operation revocation = history.get(keys.get(0).lastRevoke());
         long term = Terms.term(renewal);
         if (term > 0 && term < Terms.term(revocation)) {
             terms.renewedByOldLeader();
         } else if (term > 0 && term == Terms.term(revocation)) {
-            Operation invocation = history.get(history.pairOf(position));
+            Operation invocation = history.get(history.pairOf(index));
             findings.add(
                     "renewed-after-revocation",
                     "Keep-alive after revocation: keep-alive " + renewal.origin() + " succeeded for "
-                            + words(renewal.key(), leases) + Amounts.at(renewal.time()) + ", but was sent "
+                            + describeKeys(renewal.key(), leases) + Formats.at(renewal.time()) + ", but was sent "
                             + (invocation.time() - revocation.time()) / 1_000_000
                             + " ms after the same leader had acknowledged the revoke",
                     List.of(revocation, invocation, renewal),
@@ -113,7 +113,7 @@ final class LeaseGroup {
     }
 
     /** Names the affected keys in a message: {@code key a}, or {@code 3 of the 120 keys of group 7}. */
-    String words(@Nullable Object name, int count) {
+    String describeKeys(@Nullable Object name, int count) {
         if (keys.size() == 1) {
             return name == null ? "the key" : "key " + name;
         }

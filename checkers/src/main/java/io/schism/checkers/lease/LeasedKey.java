@@ -17,7 +17,7 @@ final class LeasedKey {
     private long ttl;
 
     /** The history index since which the key must exist, or {@link History#NONE}. */
-    private int surelySince = History.NONE;
+    private int mustExistSince = History.NONE;
 
     /** The expiry time that the grant guarantees. Every later leader knows of the grant. */
     private long grantedUntil = NEVER;
@@ -28,7 +28,7 @@ final class LeasedKey {
     private long renewedIn;
 
     /** The latest time at which the lease can be alive, based on completed operations. */
-    private long perhapsUntil = NEVER;
+    private long latestExpiry = NEVER;
     /** The number of pending or indeterminate keep-alives. Each may extend a live lease once. */
     private int renewalsUnknown;
     /** The number of pending or indeterminate grants. While there is one, the key may appear at any time. */
@@ -55,12 +55,12 @@ final class LeasedKey {
     /**
      * Records the invocation or completion of a grant.
      *
-     * @param granted the TTL in nanoseconds; null unless the grant succeeded
+     * @param grantedTtl the TTL in nanoseconds; null unless the grant succeeded
      */
-    void grant(int position, Operation operation, @Nullable Long granted) {
+    void grant(int index, Operation operation, @Nullable Long grantedTtl) {
         if (operation.type() == Operation.Type.INVOKE) {
             grantsUnknown++;
-            lastGrant = position;
+            lastGrant = index;
             return;
         }
         if (operation.type() == Operation.Type.INFO) {
@@ -70,20 +70,20 @@ final class LeasedKey {
         if (operation.type() == Operation.Type.FAIL) {
             return;
         }
-        Operation invocation = history.get(history.pairOf(position));
-        if (granted == null) {
+        Operation invocation = history.get(history.pairOf(index));
+        if (grantedTtl == null) {
             return;
         }
-        ttl = granted;
+        ttl = grantedTtl;
         // A concurrent grant or revoke may have been applied after this one. Then the key has another lease, or none.
-        boolean alone = lastRevoke < history.pairOf(position) && lastGranted < history.pairOf(position);
-        lastGranted = position;
-        surelySince = alone ? position : History.NONE;
+        boolean exclusive = lastRevoke < history.pairOf(index) && lastGranted < history.pairOf(index);
+        lastGranted = index;
+        mustExistSince = exclusive ? index : History.NONE;
         grantedUntil = invocation.time() + ttl;
         renewedUntil = NEVER;
         renewedIn = 0;
         revoked = false;
-        perhapsUntil = Math.max(perhapsUntil, operation.time() + ttl);
+        latestExpiry = Math.max(latestExpiry, operation.time() + ttl);
         lastRenewal = List.of(invocation, operation);
     }
 
@@ -92,7 +92,7 @@ final class LeasedKey {
      *
      * @param type the outcome for this lease, which may differ from that of others in its group
      */
-    void keepAlive(int position, Operation operation, Operation.Type type) {
+    void keepAlive(int index, Operation operation, Operation.Type type) {
         if (type == Operation.Type.INVOKE) {
             renewalsUnknown++;
             return;
@@ -102,11 +102,11 @@ final class LeasedKey {
         }
         renewalsUnknown--;
         if (type == Operation.Type.OK && !revoked) {
-            Operation invocation = history.get(history.pairOf(position));
-            if (surelySince != History.NONE && surelySince < history.pairOf(position)) {
+            Operation invocation = history.get(history.pairOf(index));
+            if (mustExistSince != History.NONE && mustExistSince < history.pairOf(index)) {
                 renewed(Terms.term(operation), invocation.time() + ttl);
             }
-            perhapsUntil = Math.max(perhapsUntil, operation.time() + ttl);
+            latestExpiry = Math.max(latestExpiry, operation.time() + ttl);
             lastRenewal = List.of(invocation, operation);
         }
     }
@@ -120,21 +120,21 @@ final class LeasedKey {
         }
     }
 
-    void revoke(int position, Operation operation) {
-        int pair = history.pairOf(position);
+    void revoke(int index, Operation operation) {
+        int pair = history.pairOf(index);
         if (operation.type() == Operation.Type.INVOKE) {
             boolean failed = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
             if (!failed) {
-                surelySince = History.NONE;
-                lastRevoke = position;
+                mustExistSince = History.NONE;
+                lastRevoke = index;
                 revokesUnknown++;
             }
         } else if (operation.type() == Operation.Type.OK) {
             revokesUnknown--;
-            lastRevoke = position;
-            surelySince = History.NONE;
+            lastRevoke = index;
+            mustExistSince = History.NONE;
             if (lastGrant < pair && lastGranted < pair && grantsUnknown == 0) {
-                perhapsUntil = operation.time();
+                latestExpiry = operation.time();
                 revoked = true;
             }
         }
@@ -153,45 +153,45 @@ final class LeasedKey {
     /**
      * Returns whether a read must find the key.
      *
-     * @param began the history index of the read's invocation
-     * @param ended the time of its completion
-     * @param at the revision that it read, or 0 if unknown
+     * @param invocationIndex the history index of the read's invocation
+     * @param completionTime the time of its completion
+     * @param revision the revision that it read, or 0 if unknown
      */
-    boolean surelyThere(int began, long ended, long at) {
+    boolean mustExist(int invocationIndex, long completionTime, long revision) {
         // A pending grant may attach the key to an older lease, and a delayed revoke may hit a newer one.
         return grantsUnknown == 0
                 && revokesUnknown == 0
-                && surelySince != History.NONE
-                && surelySince < began
-                && ended < surelyUntil(at);
+                && mustExistSince != History.NONE
+                && mustExistSince < invocationIndex
+                && completionTime < earliestExpiry(revision);
     }
 
     /**
      * Returns whether a read invoked at this index and time must not find the key, allowing for the slack. Call it when
      * the read has completed.
      */
-    boolean surelyGone(int began, long time) {
-        return perhapsUntil != NEVER && lastGrant < began && time > perhapsUntil() + slack;
+    boolean mustBeAbsent(int invocationIndex, long time) {
+        return latestExpiry != NEVER && lastGrant < invocationIndex && time > latestExpiry() + slack;
     }
 
     /** Returns the time until which a read at this revision must find the key. */
-    long surelyUntil(long at) {
-        return terms.reached(renewedIn, at) ? Math.max(grantedUntil, renewedUntil) : grantedUntil;
+    long earliestExpiry(long revision) {
+        return terms.reached(renewedIn, revision) ? Math.max(grantedUntil, renewedUntil) : grantedUntil;
     }
 
     /** Returns the latest time at which the lease can be alive, including indeterminate keep-alives. */
-    long perhapsUntil() {
+    long latestExpiry() {
         if (grantsUnknown > 0) {
             return FOREVER - slack;
         }
-        return revoked ? perhapsUntil : perhapsUntil + renewalsUnknown * (ttl + slack);
+        return revoked ? latestExpiry : latestExpiry + renewalsUnknown * (ttl + slack);
     }
 
     /** Returns the last grant or keep-alive, followed by the offending read. */
     List<Operation> evidence(Operation invocation, Operation completion) {
-        List<Operation> shown = new ArrayList<>(lastRenewal);
-        shown.add(invocation);
-        shown.add(completion);
-        return shown;
+        List<Operation> operations = new ArrayList<>(lastRenewal);
+        operations.add(invocation);
+        operations.add(completion);
+        return operations;
     }
 }

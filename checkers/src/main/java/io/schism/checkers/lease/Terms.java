@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Tracks the highest revision that responses report for each term. Not thread-safe. */
 final class Terms {
-    private static final long UNCLEAR = -1;
+    private static final long MIXED_TERMS = -1;
 
     /** Maps each term to the highest revision of any response in that term. */
     private final Map<Long, Long> reached = new HashMap<>();
@@ -17,14 +17,14 @@ final class Terms {
     Terms(History history) {
         for (Operation operation : history.operations()) {
             if (operation.type() == Operation.Type.OK && term(operation) > 0) {
-                reached.merge(term(operation), position(operation), Math::max);
+                reached.merge(term(operation), revision(operation), Math::max);
             }
         }
     }
 
     /** Returns whether the store reached a revision in this term or an earlier one. Terms grow with revisions. */
-    boolean reached(long term, long position) {
-        return term == 0 || (position > 0 && reached.getOrDefault(term, 0L) >= position);
+    boolean reached(long term, long revision) {
+        return term == 0 || (revision > 0 && reached.getOrDefault(term, 0L) >= revision);
     }
 
     /** Counts a keep-alive of revoked leases that a stale leader acknowledged. */
@@ -43,11 +43,11 @@ final class Terms {
     static long term(Operation completion) {
         boolean unclear =
                 completion.value() instanceof Map<?, ?> map && Long.valueOf(0).equals(map.get("term"));
-        return unclear ? UNCLEAR : number(completion, "term");
+        return unclear ? MIXED_TERMS : number(completion, "term");
     }
 
     /** Returns the revision of a response, or 0 if it has none. */
-    static long position(Operation completion) {
+    static long revision(Operation completion) {
         return number(completion, "at");
     }
 

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  *       write of such a prefix can still take effect before it returns. A configuration that meets neither condition is
  *       dropped immediately.
  *   <li>If the current value is not a prefix of any read that could still observe it, it must be overwritten and no
- *       longer matters. All such values collapse into the single state {@link #LOST}, which appends do not change.
+ *       longer matters. All such values collapse into the single state {@link #UNOBSERVED}, which appends do not change.
  * </ol>
  */
 final class AppendLookahead {
     /** Represents any value that no read will observe. */
-    static final Object LOST = new Object() {
+    static final Object UNOBSERVED = new Object() {
         @Override
         public String toString() {
             return "an unobserved value";
@@ -73,14 +73,14 @@ final class AppendLookahead {
     }
 
     /** Advances to the completion at the given history index. */
-    void advance(int position) {
-        while (nextRead < reads.length && calls.returned(reads[nextRead]) < position) {
+    void advance(int index) {
+        while (nextRead < reads.length && calls.returned(reads[nextRead]) < index) {
             nextRead++;
         }
-        while (nextInvoked < invokedReads.length && calls.invoked(invokedReads[nextInvoked]) < position) {
+        while (nextInvoked < invokedReads.length && calls.invoked(invokedReads[nextInvoked]) < index) {
             nextInvoked++;
         }
-        while (nextWrite < writes.length && calls.invoked(writes[nextWrite]) < position) {
+        while (nextWrite < writes.length && calls.invoked(writes[nextWrite]) < index) {
             nextWrite++;
         }
     }
@@ -97,9 +97,9 @@ final class AppendLookahead {
     }
 
     /** Returns whether a write that has not been invoked yet can supply a prefix of the read's value. */
-    boolean begunByLaterWrite(int read) {
+    boolean hasPrefixFromLaterWrite(int read) {
         for (int i = nextWrite; i < writes.length && calls.invoked(writes[i]) < calls.returned(read); i++) {
-            if (begins(calls.actionOf(writes[i]), read)) {
+            if (writesPrefixOf(calls.actionOf(writes[i]), read)) {
                 return true;
             }
         }
@@ -107,8 +107,8 @@ final class AppendLookahead {
     }
 
     /** Returns whether the written value is a prefix of the read's value. */
-    boolean begins(Action write, int read) {
-        return leadsTo(Optional.ofNullable(((RegisterAction.Write) write).value()), read);
+    boolean writesPrefixOf(Action write, int read) {
+        return isPrefixOf(Optional.ofNullable(((RegisterAction.Write) write).value()), read);
     }
 
     /** Returns the i-th upcoming read in invocation order, or -1 if there is none. */
@@ -117,18 +117,18 @@ final class AppendLookahead {
     }
 
     /** Returns whether appends alone can turn the state into the read's value. */
-    boolean leadsTo(Object state, int read) {
-        if (state.equals(LOST)) {
+    boolean isPrefixOf(Object state, int read) {
+        if (state.equals(UNOBSERVED)) {
             return false;
         }
-        Object found = ((RegisterAction.Read) calls.actionOf(read)).value();
+        Object readValue = ((RegisterAction.Read) calls.actionOf(read)).value();
         Object value = ((Optional<?>) state).orElse(null);
         if (value == null) {
-            return found == null || found instanceof String;
+            return readValue == null || readValue instanceof String;
         }
-        if (value instanceof String begin && found instanceof String whole) {
-            return whole.startsWith(begin);
+        if (value instanceof String prefix && readValue instanceof String text) {
+            return text.startsWith(prefix);
         }
-        return value.equals(found);
+        return value.equals(readValue);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * (Abdulla et al., PLDI 2025, on multisets).
  *
  * <p><b>Indeterminate calls.</b> An indeterminate enqueue whose element was never dequeued is dropped
- * ({@link UnseenCalls}). An indeterminate dequeue only removes elements, and extra elements can invalidate only an
+ * ({@link UnobservedCalls}). An indeterminate dequeue only removes elements, and extra elements can invalidate only an
  * empty dequeue. It is therefore ignored if there are no empty dequeues; otherwise the general search decides.
  */
 final class BagMonitor {
@@ -29,43 +29,44 @@ final class BagMonitor {
         if (!(initial instanceof Map<?, ?> start) || start.values().stream().anyMatch(count -> !count.equals(1))) {
             return null;
         }
-        Calls calls = UnseenCalls.only(all);
-        Elements elements = new Elements(calls, new ArrayList<Object>(start.keySet()));
-        List<Integer> empty = new ArrayList<>();
-        boolean lost = false;
+        Calls calls = UnobservedCalls.drop(all);
+        QueueElements elements = new QueueElements(calls, new ArrayList<Object>(start.keySet()));
+        List<Integer> emptyDequeues = new ArrayList<>();
+        boolean hasIndeterminateDequeue = false;
         for (int call = 0; call < calls.size(); call++) {
             Action action = calls.actionOf(call);
-            if (action instanceof BagAction.Enqueue enqueue && !elements.put(enqueue.element(), call)) {
+            if (action instanceof BagAction.Enqueue enqueue && !elements.enqueue(enqueue.element(), call)) {
                 return null;
             }
             if (action instanceof BagAction.Empty) {
-                empty.add(call);
+                emptyDequeues.add(call);
             }
-            lost |= action instanceof BagAction.Lost;
+            hasIndeterminateDequeue |= action instanceof BagAction.IndeterminateDequeue;
         }
-        if (lost && !empty.isEmpty()) {
+        if (hasIndeterminateDequeue && !emptyDequeues.isEmpty()) {
             return null;
         }
-        int[] contradiction = taken(calls, elements);
-        if (contradiction == null) {
-            contradiction = elements.emptyTooSoon(empty);
+        int[] violation = findInvalidDequeue(calls, elements);
+        if (violation == null) {
+            violation = elements.findInvalidEmptyDequeue(emptyDequeues);
         }
-        return contradiction == null
+        return violation == null
                 ? SearchResult.valid(elements.count())
-                : SearchResult.invalidBecauseOf(calls, contradiction);
+                : SearchResult.invalidBecauseOf(calls, violation);
     }
 
-    private static int @Nullable [] taken(Calls calls, Elements elements) {
+    private static int @Nullable [] findInvalidDequeue(Calls calls, QueueElements elements) {
         for (int call = 0; call < calls.size(); call++) {
             if (calls.actionOf(call) instanceof BagAction.Dequeue dequeue) {
-                int before = elements.take(dequeue.element(), call);
-                if (before != Elements.NONE) {
-                    return new int[] {before, call};
+                int earlierDequeue = elements.dequeue(dequeue.element(), call);
+                if (earlierDequeue != QueueElements.NONE) {
+                    return new int[] {earlierDequeue, call};
                 }
             }
         }
         for (int element = 0; element < elements.count(); element++) {
-            if (elements.fromNowhere(element) || elements.takeReturned(element) < elements.putInvoked(element)) {
+            if (elements.wasNeverEnqueued(element)
+                    || elements.dequeueReturned(element) < elements.enqueueInvoked(element)) {
                 return elements.callsOf(new int[] {element});
             }
         }

@@ -53,33 +53,33 @@ final class Calls {
     /**
      * Reads calls from a history.
      *
-     * @param positions the history indexes of the invocations, ascending
+     * @param indexes the history indexes of the invocations, ascending
      * @param count the number of valid entries in {@code positions}
      * @throws NotInModelException if the model does not support one of the calls
      */
-    static Calls of(History history, int[] positions, int count, Model model, NullRead nullRead) {
-        Map<Action, Integer> known = new HashMap<>();
+    static Calls of(History history, int[] indexes, int count, Model model, NullRead nullRead) {
+        Map<Action, Integer> actionIds = new HashMap<>();
         List<Action> actions = new ArrayList<>();
         int[] action = new int[count];
         int[] invoked = new int[count];
         int[] returned = new int[count];
         int size = 0;
         for (int i = 0; i < count; i++) {
-            int position = positions[i];
-            Operation invocation = history.get(position);
-            int pair = history.pairOf(position);
+            int index = indexes[i];
+            Operation invocation = history.get(index);
+            int pair = history.pairOf(index);
             boolean completed = pair != History.NONE && history.get(pair).type() == Operation.Type.OK;
-            Action understood = understand(invocation, completed ? history.get(pair) : null, model, nullRead);
-            if (understood == null || (!completed && understood.effect() == Effect.READS)) {
+            Action parsedAction = toAction(invocation, completed ? history.get(pair) : null, model, nullRead);
+            if (parsedAction == null || (!completed && parsedAction.effect() == Effect.READS)) {
                 continue;
             }
-            Integer number = known.putIfAbsent(understood, actions.size());
+            Integer number = actionIds.putIfAbsent(parsedAction, actions.size());
             if (number == null) {
                 number = actions.size();
-                actions.add(understood);
+                actions.add(parsedAction);
             }
             action[size] = number;
-            invoked[size] = position;
+            invoked[size] = index;
             returned[size] = completed ? pair : NEVER;
             size++;
         }
@@ -87,10 +87,10 @@ final class Calls {
                 actions, Arrays.copyOf(action, size), Arrays.copyOf(invoked, size), Arrays.copyOf(returned, size));
     }
 
-    private static @Nullable Action understand(
+    private static @Nullable Action toAction(
             Operation invocation, @Nullable Operation completion, Model model, NullRead nullRead) {
         try {
-            return model.understand(new Call(
+            return model.toAction(new Call(
                     invocation.process(),
                     invocation.f(),
                     invocation.value(),
@@ -132,18 +132,18 @@ final class Calls {
     }
 
     /** Returns true if the call completed with {@code ok}, and false if it is indeterminate. */
-    boolean certain(int call) {
+    boolean ok(int call) {
         return returned[call] != NEVER;
     }
 
     /** Returns the call that completed at the given history index. */
-    int returnedAt(int position) {
+    int returnedAt(int index) {
         for (int call = 0; call < size(); call++) {
-            if (returned[call] == position) {
+            if (returned[call] == index) {
                 return call;
             }
         }
-        throw new IllegalArgumentException("no call completed at index " + position);
+        throw new IllegalArgumentException("no call completed at index " + index);
     }
 
     /**
@@ -151,30 +151,30 @@ final class Calls {
      * completion.
      */
     int[] events() {
-        int[] certain = new int[size()];
+        int[] ok = new int[size()];
         int returns = 0;
         for (int call = 0; call < size(); call++) {
-            if (certain(call)) {
-                certain[returns++] = call;
+            if (ok(call)) {
+                ok[returns++] = call;
             }
         }
         // Calls complete almost in invocation order, so insertion sort is linear in the length of the history and
         // quadratic only in its concurrency.
         for (int i = 1; i < returns; i++) {
-            int call = certain[i];
-            int place = i;
-            while (place > 0 && returned[certain[place - 1]] > returned[call]) {
-                certain[place] = certain[place - 1];
-                place--;
+            int call = ok[i];
+            int slot = i;
+            while (slot > 0 && returned[ok[slot - 1]] > returned[call]) {
+                ok[slot] = ok[slot - 1];
+                slot--;
             }
-            certain[place] = call;
+            ok[slot] = call;
         }
         int[] events = new int[size() + returns];
         int next = 0;
         int end = 0;
         for (int i = 0; i < events.length; i++) {
-            boolean invocation = next < size() && (end == returns || invoked[next] < returned[certain[end]]);
-            events[i] = invocation ? 2 * next++ : 2 * certain[end++] + 1;
+            boolean invocation = next < size() && (end == returns || invoked[next] < returned[ok[end]]);
+            events[i] = invocation ? 2 * next++ : 2 * ok[end++] + 1;
         }
         return events;
     }
@@ -183,26 +183,26 @@ final class Calls {
      * Returns the prefix that ends with the completion at the given history index. Calls still pending there become
      * indeterminate. Every prefix of a linearizable history is linearizable.
      *
-     * @param unanswered maps the invocation index of a pending call to its action without a response, or to null if the
+     * @param pendingAction maps the invocation index of a pending call to its action without a response, or to null if the
      *     call can be ignored
      */
-    Calls upTo(int position, IntFunction<@Nullable Action> unanswered) {
+    Calls upTo(int index, IntFunction<@Nullable Action> pendingAction) {
         BitSet kept = new BitSet();
-        BitSet open = new BitSet();
-        Map<Integer, Action> changed = new HashMap<>();
-        for (int call = 0; call < size() && invoked[call] < position; call++) {
-            if (returned[call] <= position) {
+        BitSet pending = new BitSet();
+        Map<Integer, Action> replacements = new HashMap<>();
+        for (int call = 0; call < size() && invoked[call] < index; call++) {
+            if (returned[call] <= index) {
                 kept.set(call);
                 continue;
             }
-            Action action = certain(call) ? unanswered.apply(invoked[call]) : actionOf(call);
+            Action action = ok(call) ? pendingAction.apply(invoked[call]) : actionOf(call);
             if (action != null && action.effect() != Effect.READS) {
-                changed.put(kept.cardinality(), action);
+                replacements.put(kept.cardinality(), action);
                 kept.set(call);
-                open.set(call);
+                pending.set(call);
             }
         }
-        return restricted(kept, open).with(changed);
+        return restricted(kept, pending).with(replacements);
     }
 
     /**
@@ -210,12 +210,12 @@ final class Calls {
      * all calls that offer what they need. A violation among those calls is complete at that index. Returns
      * {@link #NEVER} if {@code positions} is null or a call's dependencies are unknown.
      */
-    int settled(@Nullable List<Integer> positions) {
-        if (positions == null) {
+    int lastDependencyCompletion(@Nullable List<Integer> indexes) {
+        if (indexes == null) {
             return NEVER;
         }
         Deque<Integer> work =
-                new ArrayDeque<>(positions.stream().map(this::invokedAt).toList());
+                new ArrayDeque<>(indexes.stream().map(this::invokedAt).toList());
         Set<Object> needed = new HashSet<>();
         BitSet seen = new BitSet();
         int last = -1;
@@ -225,7 +225,7 @@ final class Calls {
                 continue;
             }
             seen.set(call);
-            last = certain(call) ? Math.max(last, returned[call]) : last;
+            last = ok(call) ? Math.max(last, returned[call]) : last;
             List<Object> needs = actionOf(call).needs();
             if (needs == null) {
                 return NEVER;
@@ -246,17 +246,17 @@ final class Calls {
         return restricted(kept, new BitSet());
     }
 
-    private Calls restricted(BitSet kept, BitSet weakened) {
+    private Calls restricted(BitSet kept, BitSet indeterminate) {
         int size = kept.cardinality();
         int[] action = new int[size];
         int[] invoked = new int[size];
         int[] returned = new int[size];
-        int place = 0;
+        int slot = 0;
         for (int call = kept.nextSetBit(0); call >= 0; call = kept.nextSetBit(call + 1)) {
-            action[place] = this.action[call];
-            invoked[place] = this.invoked[call];
-            returned[place] = weakened.get(call) ? NEVER : this.returned[call];
-            place++;
+            action[slot] = this.action[call];
+            invoked[slot] = this.invoked[call];
+            returned[slot] = indeterminate.get(call) ? NEVER : this.returned[call];
+            slot++;
         }
         return new Calls(actions, action, invoked, returned);
     }
@@ -265,13 +265,13 @@ final class Calls {
     Calls compacted() {
         int[] renumbered = new int[actions.size()];
         Arrays.fill(renumbered, -1);
-        Map<Action, Integer> known = new HashMap<>();
+        Map<Action, Integer> actionIds = new HashMap<>();
         List<Action> occurring = new ArrayList<>();
         int[] action = new int[size()];
         for (int call = 0; call < size(); call++) {
             int number = this.action[call];
             if (renumbered[number] < 0) {
-                renumbered[number] = known.computeIfAbsent(actions.get(number), any -> occurring.size());
+                renumbered[number] = actionIds.computeIfAbsent(actions.get(number), any -> occurring.size());
                 if (renumbered[number] == occurring.size()) {
                     occurring.add(actions.get(number));
                 }
@@ -282,28 +282,28 @@ final class Calls {
     }
 
     /** Returns a copy in which the given calls have different actions. */
-    Calls with(Map<Integer, Action> changed) {
-        Map<Action, Integer> known = new HashMap<>();
+    Calls with(Map<Integer, Action> replacements) {
+        Map<Action, Integer> actionIds = new HashMap<>();
         List<Action> distinct = new ArrayList<>();
         int[] numbers = new int[size()];
         for (int call = 0; call < size(); call++) {
-            Action does = changed.getOrDefault(call, actionOf(call));
-            numbers[call] = known.computeIfAbsent(does, any -> distinct.size());
+            Action callAction = replacements.getOrDefault(call, actionOf(call));
+            numbers[call] = actionIds.computeIfAbsent(callAction, any -> distinct.size());
             if (numbers[call] == distinct.size()) {
-                distinct.add(does);
+                distinct.add(callAction);
             }
         }
         return new Calls(distinct, numbers, invoked, returned);
     }
 
     /** Returns the call invoked at the given history index, or a negative number if there is none. */
-    int invokedAt(int position) {
-        return Arrays.binarySearch(invoked, position);
+    int invokedAt(int index) {
+        return Arrays.binarySearch(invoked, index);
     }
 
     /** Returns the number of calls invoked before the given history index. */
-    int invokedBefore(int position) {
-        int place = Arrays.binarySearch(invoked, position);
-        return place >= 0 ? place : -place - 1;
+    int invokedBefore(int index) {
+        int slot = Arrays.binarySearch(invoked, index);
+        return slot >= 0 ? slot : -slot - 1;
     }
 }

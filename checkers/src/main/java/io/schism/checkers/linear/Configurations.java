@@ -4,13 +4,13 @@ import io.schism.checkers.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * An insertion-ordered set of configurations in which none covers another ({@link Layout#covers}), packed into one
+ * An insertion-ordered set of configurations in which none covers another ({@link ConfigurationLayout#covers}), packed into one
  * array of longs. Not thread-safe.
  */
 final class Configurations {
     private static final int NONE = -1;
 
-    private final Layout layout;
+    private final ConfigurationLayout layout;
     private final BudgetMeter meter;
     private final int stride;
     private long[] words;
@@ -25,7 +25,7 @@ final class Configurations {
     private int[] generations = new int[64];
     private int generation = 1;
 
-    Configurations(Layout layout, BudgetMeter meter) {
+    Configurations(ConfigurationLayout layout, BudgetMeter meter) {
         this.layout = layout;
         this.meter = meter;
         this.stride = layout.words;
@@ -35,7 +35,7 @@ final class Configurations {
     }
 
     private static final byte COVERED = 1;
-    private static final byte FRUITLESS = 2;
+    private static final byte UNOBSERVED = 2;
 
     /** Returns the number of used entries, including configurations that have since been covered. */
     int size() {
@@ -47,21 +47,21 @@ final class Configurations {
         return alive;
     }
 
-    boolean isAlive(int place) {
-        return (flags[place] & COVERED) == 0;
+    boolean isAlive(int entry) {
+        return (flags[entry] & COVERED) == 0;
     }
 
     /** Returns the {@code fruitless} flag that was passed to {@link #add}; see rule 5 in {@link Search}. */
-    boolean isFruitless(int place) {
-        return (flags[place] & FRUITLESS) != 0;
+    boolean isUnobserved(int entry) {
+        return (flags[entry] & UNOBSERVED) != 0;
     }
 
     long[] words() {
         return words;
     }
 
-    int offset(int place) {
-        return place * stride;
+    int offset(int entry) {
+        return entry * stride;
     }
 
     void clear() {
@@ -75,37 +75,37 @@ final class Configurations {
     }
 
     /** Adds the configuration unless an existing one covers it, and removes the configurations that it covers. */
-    void add(long[] configuration, boolean fruitless) {
+    void add(long[] configuration, boolean unobserved) {
         int bucket = bucket(configuration, 0);
-        int before = NONE;
-        int place = generations[bucket] == generation ? heads[bucket] : NONE;
-        while (place != NONE) {
-            int following = next[place];
-            if (layout.covers(words, place * stride, configuration, 0)) {
+        int previous = NONE;
+        int entry = generations[bucket] == generation ? heads[bucket] : NONE;
+        while (entry != NONE) {
+            int following = next[entry];
+            if (layout.covers(words, entry * stride, configuration, 0)) {
                 return;
             }
-            if (layout.covers(configuration, 0, words, place * stride)) {
-                flags[place] |= COVERED;
+            if (layout.covers(configuration, 0, words, entry * stride)) {
+                flags[entry] |= COVERED;
                 alive--;
-                if (before == NONE) {
+                if (previous == NONE) {
                     heads[bucket] = following;
                 } else {
-                    next[before] = following;
+                    next[previous] = following;
                 }
             } else {
-                before = place;
+                previous = entry;
             }
-            place = following;
+            entry = following;
         }
-        append(configuration, fruitless, bucket);
+        append(configuration, unobserved, bucket);
     }
 
-    private void append(long[] configuration, boolean fruitless, int bucket) {
+    private void append(long[] configuration, boolean unobserved, int bucket) {
         if (size == next.length) {
             grow();
         }
         System.arraycopy(configuration, 0, words, size * stride, stride);
-        flags[size] = fruitless ? FRUITLESS : 0;
+        flags[size] = unobserved ? UNOBSERVED : 0;
         next[size] = generations[bucket] == generation ? heads[bucket] : NONE;
         heads[bucket] = size;
         generations[bucket] = generation;
@@ -117,22 +117,22 @@ final class Configurations {
     }
 
     private void grow() {
-        int wider = Math.multiplyExact(next.length, 2);
-        meter.occupy((8L * stride + 5) * next.length);
-        words = Arrays.copyOf(words, Math.multiplyExact(wider, stride));
-        next = Arrays.copyOf(next, wider);
-        flags = Arrays.copyOf(flags, wider);
+        int capacity = Math.multiplyExact(next.length, 2);
+        meter.allocate((8L * stride + 5) * next.length);
+        words = Arrays.copyOf(words, Math.multiplyExact(capacity, stride));
+        next = Arrays.copyOf(next, capacity);
+        flags = Arrays.copyOf(flags, capacity);
     }
 
     private void rehash() {
-        meter.occupy(16L * heads.length);
+        meter.allocate(16L * heads.length);
         heads = new int[heads.length * 4];
         generations = new int[heads.length];
-        for (int place = 0; place < size; place++) {
-            if (isAlive(place)) {
-                int bucket = bucket(words, place * stride);
-                next[place] = generations[bucket] == generation ? heads[bucket] : NONE;
-                heads[bucket] = place;
+        for (int entry = 0; entry < size; entry++) {
+            if (isAlive(entry)) {
+                int bucket = bucket(words, entry * stride);
+                next[entry] = generations[bucket] == generation ? heads[bucket] : NONE;
+                heads[bucket] = entry;
                 generations[bucket] = generation;
             }
         }

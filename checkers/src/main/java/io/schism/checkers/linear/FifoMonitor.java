@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Abdulla et al., PLDI 2025, and Lee and Mathur, OOPSLA 2025, also find these violations by sorting.
  *
  * <p><b>Indeterminate calls.</b> An indeterminate enqueue whose element was never dequeued is dropped
- * ({@link UnseenCalls}); any other took effect and is treated as never returning. An indeterminate dequeue may have
+ * ({@link UnobservedCalls}); any other took effect and is treated as never returning. An indeterminate dequeue may have
  * removed any one element. If no {@code ok} call dequeued <i>a</i>, but some <i>b</i> enqueued after <i>a</i> was
  * dequeued, then an indeterminate dequeue must have removed <i>a</i>. That call must be invoked before the
  * <em>deadline</em> of <i>a</i>: the earliest completion of a dequeue of such a <i>b</i>. Because it never returns, it
@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class FifoMonitor {
     private final Calls calls;
-    private final Elements elements;
-    private final List<Integer> empty = new ArrayList<>();
-    private final List<Integer> lost = new ArrayList<>();
+    private final QueueElements elements;
+    private final List<Integer> emptyDequeues = new ArrayList<>();
+    private final List<Integer> indeterminateDequeues = new ArrayList<>();
 
     private FifoMonitor(Calls calls, List<?> initial) {
         this.calls = calls;
-        this.elements = new Elements(calls, initial);
+        this.elements = new QueueElements(calls, initial);
     }
 
     /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
@@ -49,57 +49,57 @@ final class FifoMonitor {
         if (!(initial instanceof List<?> start) || start.stream().distinct().count() < start.size()) {
             return null;
         }
-        FifoMonitor monitor = new FifoMonitor(UnseenCalls.only(all), start);
-        return monitor.readable() ? monitor.check() : null;
+        FifoMonitor monitor = new FifoMonitor(UnobservedCalls.drop(all), start);
+        return monitor.indexCalls() ? monitor.check() : null;
     }
 
     /**
      * Indexes the calls. Returns false if an element is enqueued twice, or if there are both empty and indeterminate
      * dequeues.
      */
-    private boolean readable() {
+    private boolean indexCalls() {
         for (int call = 0; call < calls.size(); call++) {
             Action action = calls.actionOf(call);
-            if (action instanceof QueueAction.Enqueue enqueue && !elements.put(enqueue.element(), call)) {
+            if (action instanceof QueueAction.Enqueue enqueue && !elements.enqueue(enqueue.element(), call)) {
                 return false;
             }
             if (action instanceof QueueAction.Empty) {
-                empty.add(call);
+                emptyDequeues.add(call);
             }
-            if (action instanceof QueueAction.Lost) {
-                lost.add(call);
+            if (action instanceof QueueAction.IndeterminateDequeue) {
+                indeterminateDequeues.add(call);
             }
         }
-        return empty.isEmpty() || lost.isEmpty();
+        return emptyDequeues.isEmpty() || indeterminateDequeues.isEmpty();
     }
 
     private SearchResult check() {
-        int[] contradiction = taken();
-        if (contradiction == null) {
-            contradiction = order();
+        int[] violation = findInvalidDequeue();
+        if (violation == null) {
+            violation = findReordering();
         }
-        if (contradiction == null) {
-            contradiction = elements.emptyTooSoon(empty);
+        if (violation == null) {
+            violation = elements.findInvalidEmptyDequeue(emptyDequeues);
         }
-        return contradiction == null
+        return violation == null
                 ? SearchResult.valid(elements.count())
-                : SearchResult.invalidBecauseOf(calls, contradiction);
+                : SearchResult.invalidBecauseOf(calls, violation);
     }
 
-    private int @Nullable [] taken() {
+    private int @Nullable [] findInvalidDequeue() {
         for (int call = 0; call < calls.size(); call++) {
             if (!(calls.actionOf(call) instanceof QueueAction.Dequeue dequeue)) {
                 continue;
             }
-            int before = elements.take(dequeue.element(), call);
-            if (before != Elements.NONE) {
-                return new int[] {before, call};
+            int earlierDequeue = elements.dequeue(dequeue.element(), call);
+            if (earlierDequeue != QueueElements.NONE) {
+                return new int[] {earlierDequeue, call};
             }
         }
         for (int element = 0; element < elements.count(); element++) {
-            boolean tooSoon =
-                    elements.fromNowhere(element) || elements.takeReturned(element) < elements.putInvoked(element);
-            if (tooSoon) {
+            boolean notYetEnqueued = elements.wasNeverEnqueued(element)
+                    || elements.dequeueReturned(element) < elements.enqueueInvoked(element);
+            if (notYetEnqueued) {
                 return elements.callsOf(new int[] {element});
             }
         }
@@ -107,55 +107,58 @@ final class FifoMonitor {
     }
 
     /** Returns the calls of elements that were dequeued out of order, or null if there are none. */
-    private int @Nullable [] order() {
+    private int @Nullable [] findReordering() {
         // Visit each b in enqueue order. Among the elements definitely enqueued before b, track the one dequeued last.
-        int[] byReturn = elements.sorted(elements::putReturned);
-        int[] byInvocation = elements.sorted(elements::putInvoked);
-        int latest = Elements.NONE;
+        int[] byReturn = elements.sorted(elements::enqueueReturned);
+        int[] byInvocation = elements.sorted(elements::enqueueInvoked);
+        int latest = QueueElements.NONE;
         int next = 0;
         for (int b : byInvocation) {
-            while (next < byReturn.length && elements.putReturned(byReturn[next]) < elements.putInvoked(b)) {
+            while (next < byReturn.length && elements.enqueueReturned(byReturn[next]) < elements.enqueueInvoked(b)) {
                 int a = byReturn[next++];
-                boolean later = latest == Elements.NONE || elements.takeInvoked(a) > elements.takeInvoked(latest);
-                if (elements.taker(a) != Elements.NONE && later) {
+                boolean later =
+                        latest == QueueElements.NONE || elements.dequeueInvoked(a) > elements.dequeueInvoked(latest);
+                if (elements.dequeueOf(a) != QueueElements.NONE && later) {
                     latest = a;
                 }
             }
-            if (latest != Elements.NONE && elements.takeReturned(b) < elements.takeInvoked(latest)) {
+            if (latest != QueueElements.NONE && elements.dequeueReturned(b) < elements.dequeueInvoked(latest)) {
                 return elements.callsOf(new int[] {latest, b});
             }
         }
-        return missing(byInvocation);
+        return findSkippedElements(byInvocation);
     }
 
     /** Returns the calls of elements that were overtaken and that no indeterminate dequeue can account for, or null. */
-    private int @Nullable [] missing(int[] byInvocation) {
+    private int @Nullable [] findSkippedElements(int[] byInvocation) {
         // Scan backwards. The deadline of a is the earliest dequeue of any element enqueued after a.
-        int[] byReturn = elements.sorted(elements::putReturned);
+        int[] byReturn = elements.sorted(elements::enqueueReturned);
         long[] deadlines = new long[elements.count()];
         int[] cause = new int[elements.count()];
         int count = 0;
-        int earliest = Elements.NONE;
+        int earliest = QueueElements.NONE;
         int next = byInvocation.length - 1;
         for (int i = byReturn.length - 1; i >= 0; i--) {
             int a = byReturn[i];
-            while (next >= 0 && elements.putInvoked(byInvocation[next]) > elements.putReturned(a)) {
+            while (next >= 0 && elements.enqueueInvoked(byInvocation[next]) > elements.enqueueReturned(a)) {
                 int b = byInvocation[next--];
-                if (earliest == Elements.NONE || elements.takeReturned(b) < elements.takeReturned(earliest)) {
+                if (earliest == QueueElements.NONE
+                        || elements.dequeueReturned(b) < elements.dequeueReturned(earliest)) {
                     earliest = b;
                 }
             }
-            if (elements.taker(a) == Elements.NONE
-                    && earliest != Elements.NONE
-                    && elements.takeReturned(earliest) != Calls.NEVER) {
-                deadlines[count++] = ((long) elements.takeReturned(earliest) << 32) | a;
+            if (elements.dequeueOf(a) == QueueElements.NONE
+                    && earliest != QueueElements.NONE
+                    && elements.dequeueReturned(earliest) != Calls.NEVER) {
+                deadlines[count++] = ((long) elements.dequeueReturned(earliest) << 32) | a;
                 cause[a] = earliest;
             }
         }
         Arrays.sort(deadlines, 0, count);
         for (int i = 0; i < count; i++) {
             // The indeterminate dequeues are already in invocation order.
-            if (i < lost.size() && calls.invoked(lost.get(i)) < (int) (deadlines[i] >> 32)) {
+            if (i < indeterminateDequeues.size()
+                    && calls.invoked(indeterminateDequeues.get(i)) < (int) (deadlines[i] >> 32)) {
                 continue;
             }
             int[] involved = new int[2 * (i + 1)];

@@ -17,38 +17,40 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
      * Returns the history index of the first completion at which the calls stop being linearizable, or {@code before}
      * if that is earlier.
      */
-    int firstFailing(Calls calls, SearchResult answer, int before, BudgetMeter share) {
+    int firstFailing(Calls calls, SearchResult result, int before, BudgetMeter meter) {
         int[] returns = IntStream.range(0, calls.size())
                 .map(calls::returned)
-                .filter(position -> position < before)
+                .filter(index -> index < before)
                 .sorted()
                 .toArray();
         // The search knows the responses of pending calls, so it can fail slightly before the shortest invalid prefix
         // ends, but never after.
-        int low = place(returns, answer.failing());
+        int low = insertionPoint(returns, result.failing());
         int high = returns.length;
-        int likely = answer.failing() < 0 ? place(returns, calls.settled(answer.core())) : low;
+        int estimate =
+                result.failing() < 0 ? insertionPoint(returns, calls.lastDependencyCompletion(result.core())) : low;
         // Usually there is a single violation where the search reported it, so probe there before bisecting.
         for (int probe = 0; low < high; probe++) {
-            int tried = probe == 0 ? Math.min(likely, high - 1) : probe % 2 == 1 ? high - 1 : (low + high) >>> 1;
-            if (HistoryCheck.checkKey(calls.upTo(returns[tried], this::unanswered), initial, share)
+            int candidate = probe == 0 ? Math.min(estimate, high - 1) : probe % 2 == 1 ? high - 1 : (low + high) >>> 1;
+            if (HistoryCheck.checkKey(calls.upTo(returns[candidate], this::pendingAction), initial, meter)
                     .isInvalid()) {
-                high = tried;
+                high = candidate;
             } else {
-                low = tried + 1;
+                low = candidate + 1;
             }
         }
         return high == returns.length ? before : returns[high];
     }
 
-    private static int place(int[] returns, int position) {
-        int place = Arrays.binarySearch(returns, position);
-        return place < 0 ? -place - 1 : place;
+    private static int insertionPoint(int[] returns, int index) {
+        int insertionPoint = Arrays.binarySearch(returns, index);
+        return insertionPoint < 0 ? -insertionPoint - 1 : insertionPoint;
     }
 
     /** Returns the action of the invocation at the given history index, as if its response were unknown. */
-    @Nullable Action unanswered(int position) {
-        Operation begun = history.get(position);
-        return model.understand(new Call(begun.process(), begun.f(), begun.value(), null, false, nullRead));
+    @Nullable Action pendingAction(int index) {
+        Operation invocation = history.get(index);
+        return model.toAction(
+                new Call(invocation.process(), invocation.f(), invocation.value(), null, false, nullRead));
     }
 }

@@ -1,10 +1,10 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -25,16 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /** One linearizability check of one history. Checks the keys in parallel and merges their results. */
 final class HistoryCheck {
-    private static final int KEYS_NAMED = 16;
+    private static final int MAX_LISTED_KEYS = 16;
     private static final long STEPS_TO_CONFIRM = 5_000;
 
     /** The fraction of the remaining time that building evidence may use. The verdict is already known by then. */
-    private static final double SHARE_OF_EVIDENCE = 0.5;
+    private static final double EVIDENCE_TIME_FRACTION = 0.5;
 
-    private static final double SHARE_OF_FIRST = 0.1;
+    private static final double FIRST_VIOLATION_TIME_FRACTION = 0.1;
 
     /** The outcome for one key: a search result, or the reason why the key is undecided. */
-    private record Checked(@Nullable Calls calls, @Nullable SearchResult answer, String unknown) {}
+    private record KeyResult(
+            @Nullable Calls calls, @Nullable SearchResult result, String unknown) {}
 
     private final String checker;
     private final History history;
@@ -42,7 +43,7 @@ final class HistoryCheck {
     private final Object initial;
     private final NullRead nullRead;
     private final BudgetMeter meter;
-    private final FirstFailure firsts;
+    private final FirstFailure firstFailure;
 
     HistoryCheck(String checker, History history, Model model, Object initial, NullRead nullRead, BudgetMeter meter) {
         this.checker = checker;
@@ -51,12 +52,12 @@ final class HistoryCheck {
         this.initial = initial;
         this.nullRead = nullRead;
         this.meter = meter;
-        this.firsts = new FirstFailure(history, model, initial, nullRead);
+        this.firstFailure = new FirstFailure(history, model, initial, nullRead);
     }
 
     CheckResult check(int threads) {
         List<Keys.Part> parts = Keys.of(history);
-        CheckResult result = together(parts, checkAll(parts, threads));
+        CheckResult result = merge(parts, checkAll(parts, threads));
         return result.verdict() == Verdict.VALID && noneSucceeded()
                 ? CheckResult.of(
                         checker, Verdict.UNKNOWN, "no operation succeeded, so nothing was checked", result.details())
@@ -68,8 +69,8 @@ final class HistoryCheck {
                 .noneMatch(operation -> operation.ofClient() && operation.type() == Operation.Type.OK);
     }
 
-    private AtomicReferenceArray<Checked> checkAll(List<Keys.Part> parts, int threads) {
-        AtomicReferenceArray<Checked> checked = new AtomicReferenceArray<>(parts.size());
+    private AtomicReferenceArray<KeyResult> checkAll(List<Keys.Part> parts, int threads) {
+        AtomicReferenceArray<KeyResult> checked = new AtomicReferenceArray<>(parts.size());
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
             order.add(i);
@@ -82,33 +83,33 @@ final class HistoryCheck {
                 checked.set(order.get(i), checkOne(parts.get(order.get(i))));
             }
         };
-        List<Thread> helpers = new ArrayList<>();
+        List<Thread> workers = new ArrayList<>();
         for (int i = 1; i < Math.min(threads, parts.size()); i++) {
-            Thread helper = new Thread(work, "linearizable-" + i);
-            helper.setDaemon(true);
-            helper.start();
-            helpers.add(helper);
+            Thread worker = new Thread(work, "linearizable-" + i);
+            worker.setDaemon(true);
+            worker.start();
+            workers.add(worker);
         }
         work.run();
-        for (Thread helper : helpers) {
-            join(helper);
+        for (Thread worker : workers) {
+            join(worker);
         }
         return checked;
     }
 
     /** Waits for a worker, which enforces the budget itself. An interrupt is forwarded to the worker to stop it. */
-    private static void join(Thread helper) {
+    private static void join(Thread worker) {
         boolean interrupted = Thread.currentThread().isInterrupted();
         if (interrupted) {
-            helper.interrupt();
+            worker.interrupt();
         }
         while (true) {
             try {
-                helper.join();
+                worker.join();
                 break;
             } catch (InterruptedException e) {
                 interrupted = true;
-                helper.interrupt();
+                worker.interrupt();
             }
         }
         if (interrupted) {
@@ -116,42 +117,42 @@ final class HistoryCheck {
         }
     }
 
-    private Checked checkOne(Keys.Part part) {
+    private KeyResult checkOne(Keys.Part part) {
         Calls calls = null;
         try {
             meter.checkTime();
-            calls = Calls.of(history, part.positions, part.count, model, nullRead);
-            return new Checked(calls, checkKey(calls, initial, meter), "");
-        } catch (SpentException | NotInModelException e) {
-            return new Checked(calls, null, String.valueOf(e.getMessage()));
+            calls = Calls.of(history, part.indexes, part.count, model, nullRead);
+            return new KeyResult(calls, checkKey(calls, initial, meter), "");
+        } catch (BudgetExceededException | NotInModelException e) {
+            return new KeyResult(calls, null, String.valueOf(e.getMessage()));
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // Models can be user code. An exception leaves this key undecided without affecting the other keys.
-            return new Checked(calls, null, "the check failed: " + e);
+            return new KeyResult(calls, null, "the check failed: " + e);
         }
     }
 
-    private CheckResult together(List<Keys.Part> parts, AtomicReferenceArray<Checked> checked) {
+    private CheckResult merge(List<Keys.Part> parts, AtomicReferenceArray<KeyResult> checked) {
         List<@Nullable Object> invalid = new ArrayList<>();
         List<@Nullable Object> unknown = new ArrayList<>();
-        List<Checked> wrong = new ArrayList<>();
+        List<KeyResult> invalidResults = new ArrayList<>();
         int shown = -1;
         int firstUnknown = -1;
         long operations = 0;
         long configurations = 0;
         for (int i = 0; i < parts.size(); i++) {
-            Checked one = checked.get(i);
-            operations += one.calls == null ? 0 : one.calls.size();
-            if (one.answer == null) {
+            KeyResult keyResult = checked.get(i);
+            operations += keyResult.calls == null ? 0 : keyResult.calls.size();
+            if (keyResult.result == null) {
                 firstUnknown = firstUnknown < 0 ? i : firstUnknown;
                 unknown.add(parts.get(i).key);
                 continue;
             }
-            configurations += one.answer.configurations();
-            if (one.answer.isInvalid()) {
-                boolean shorter = shown < 0 || length(one) < length(checked.get(shown));
+            configurations += keyResult.result.configurations();
+            if (keyResult.result.isInvalid()) {
+                boolean shorter = shown < 0 || length(keyResult) < length(checked.get(shown));
                 shown = shorter ? i : shown;
                 invalid.add(parts.get(i).key);
-                wrong.add(one);
+                invalidResults.add(keyResult);
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -168,55 +169,55 @@ final class HistoryCheck {
             details.put("unknownKeys", first(unknown));
         }
         if (shown >= 0) {
-            wrong.remove(checked.get(shown));
-            return invalid(parts.get(shown), checked.get(shown), wrong, details);
+            invalidResults.remove(checked.get(shown));
+            return invalid(parts.get(shown), checked.get(shown), invalidResults, details);
         }
         if (firstUnknown >= 0) {
             String where = parts.size() == 1 ? "" : "key " + parts.get(firstUnknown).key + ": ";
             return CheckResult.of(checker, Verdict.UNKNOWN, where + checked.get(firstUnknown).unknown, details);
         }
-        String keys = parts.size() == 1 ? "" : " on " + Amounts.count(parts.size(), "key");
+        String keys = parts.size() == 1 ? "" : " on " + Formats.count(parts.size(), "key");
         return CheckResult.of(
                 checker,
                 Verdict.VALID,
-                Amounts.count(operations, "operation") + keys + (operations == 1 ? " is" : " are")
+                Formats.count(operations, "operation") + keys + (operations == 1 ? " is" : " are")
                         + " linearizable (model " + model.name() + ")",
                 details);
     }
 
     /** Estimates the size of the counterexample of an invalid key, in calls. */
-    private static int length(Checked one) {
-        SearchResult answer = Objects.requireNonNull(one.answer);
-        List<Integer> core = answer.core();
-        return core == null ? Objects.requireNonNull(one.calls).invokedBefore(answer.failing()) : core.size();
+    private static int length(KeyResult keyResult) {
+        SearchResult result = Objects.requireNonNull(keyResult.result);
+        List<Integer> core = result.core();
+        return core == null ? Objects.requireNonNull(keyResult.calls).invokedBefore(result.failing()) : core.size();
     }
 
     private CheckResult invalid(
-            Keys.Part part, Checked checked, List<Checked> others, Map<String, @Nullable Object> details) {
+            Keys.Part part, KeyResult checked, List<KeyResult> others, Map<String, @Nullable Object> details) {
         Calls calls = Objects.requireNonNull(checked.calls);
-        SearchResult answer = Objects.requireNonNull(checked.answer);
-        BudgetMeter share = meter.share(SHARE_OF_EVIDENCE);
+        SearchResult result = Objects.requireNonNull(checked.result);
+        BudgetMeter share = meter.share(EVIDENCE_TIME_FRACTION);
         Calls before;
-        Shrinker.Shrunk shrunk;
-        Grounds grounds;
+        Shrinker.Counterexample counterexample;
+        ViolationReason violationReason;
         int failing;
         try {
-            failing = firsts.firstFailing(calls, answer, history.size(), share);
-            noteFirst(failing, others, details);
-            before = calls.upTo(failing, firsts::unanswered);
-            SearchResult again = answer.core() == null ? answer : checkKey(before, initial, share);
-            grounds = new Grounds.Finder(history, model, initial, part.key, calls, failing).find();
-            shrunk = new Shrinker(before, failing, initial, share)
-                    .shrink(grounds, Objects.requireNonNullElse(again.core(), List.of()));
-        } catch (SpentException e) {
-            String reason =
-                    Grounds.NOT_LINEARIZABLE + ": the operations" + (part.key == null ? "" : " on key " + part.key)
-                            + " have no legal order; no counterexample is available because " + e.getMessage();
+            failing = firstFailure.firstFailing(calls, result, history.size(), share);
+            recordFirstViolation(failing, others, details);
+            before = calls.upTo(failing, firstFailure::pendingAction);
+            SearchResult prefixResult = result.core() == null ? result : checkKey(before, initial, share);
+            violationReason = new ViolationReason.Finder(history, model, initial, part.key, calls, failing).find();
+            counterexample = new Shrinker(before, failing, initial, share)
+                    .shrink(violationReason, Objects.requireNonNullElse(prefixResult.core(), List.of()));
+        } catch (BudgetExceededException e) {
+            String reason = ViolationReason.NOT_LINEARIZABLE + ": the operations"
+                    + (part.key == null ? "" : " on key " + part.key)
+                    + " have no legal order; no counterexample is available because " + e.getMessage();
             return CheckResult.invalid(checker, reason, details, List.of());
         }
         boolean confirmed;
         try {
-            confirmed = PlainSearch.run(shrunk.calls(), initial, share.withSteps(STEPS_TO_CONFIRM))
+            confirmed = ReferenceSearch.run(counterexample.calls(), initial, share.withSteps(STEPS_TO_CONFIRM))
                     .isInvalid();
             if (!confirmed) {
                 // One of the two searches has a bug, so neither verdict can be trusted.
@@ -224,15 +225,15 @@ final class HistoryCheck {
                         checker,
                         Verdict.UNKNOWN,
                         "the optimized and reference searches disagree on "
-                                + Amounts.count(shrunk.calls().size(), "operation")
+                                + Formats.count(counterexample.calls().size(), "operation")
                                 + "; this is a bug in the checker, please report it with the history",
                         details);
             }
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             confirmed = false;
         }
-        Evidence evidence = new Explanation(history, model, initial, part.key)
-                .of(shrunk, failing, grounds, before.size(), confirmed, share);
+        Evidence evidence = new EvidenceBuilder(history, model, initial, part.key)
+                .of(counterexample, failing, violationReason, before.size(), confirmed, share);
         return CheckResult.invalid(checker, evidence.contradiction(), details, List.of(evidence));
     }
 
@@ -240,24 +241,27 @@ final class HistoryCheck {
      * Records the time of the earliest violation on any key, given the failing index of one key. Records nothing if the
      * time budget runs out.
      */
-    private void noteFirst(int failing, List<Checked> others, Map<String, @Nullable Object> details) {
-        BudgetMeter share = meter.share(SHARE_OF_FIRST);
+    private void recordFirstViolation(int failing, List<KeyResult> others, Map<String, @Nullable Object> details) {
+        BudgetMeter share = meter.share(FIRST_VIOLATION_TIME_FRACTION);
         int first = failing;
         try {
-            for (Checked one : others) {
-                first = firsts.firstFailing(
-                        Objects.requireNonNull(one.calls), Objects.requireNonNull(one.answer), first, share);
+            for (KeyResult keyResult : others) {
+                first = firstFailure.firstFailing(
+                        Objects.requireNonNull(keyResult.calls),
+                        Objects.requireNonNull(keyResult.result),
+                        first,
+                        share);
             }
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             return;
         }
         if (history.get(first).time() >= 0) {
-            details.put(CheckResult.FIRST, history.get(first).time());
+            details.put(CheckResult.FIRST_VIOLATION_NANOS, history.get(first).time());
         }
     }
 
     private static List<@Nullable Object> first(List<@Nullable Object> keys) {
-        return new ArrayList<>(keys.subList(0, Math.min(KEYS_NAMED, keys.size())));
+        return new ArrayList<>(keys.subList(0, Math.min(MAX_LISTED_KEYS, keys.size())));
     }
 
     /**
@@ -268,18 +272,18 @@ final class HistoryCheck {
         /** The invocations of one key that may have taken effect. */
         static final class Part {
             final @Nullable Object key;
-            int[] positions = new int[16];
+            int[] indexes = new int[16];
             int count;
 
             Part(@Nullable Object key) {
                 this.key = key;
             }
 
-            void add(int position) {
-                if (count == positions.length) {
-                    positions = Arrays.copyOf(positions, count * 2);
+            void add(int index) {
+                if (count == indexes.length) {
+                    indexes = Arrays.copyOf(indexes, count * 2);
                 }
-                positions[count++] = position;
+                indexes[count++] = index;
             }
         }
 
@@ -289,12 +293,12 @@ final class HistoryCheck {
         static List<Part> of(History history) {
             Map<@Nullable Object, Part> parts = new HashMap<>();
             List<Part> ordered = new ArrayList<>();
-            for (int position = 0; position < history.size(); position++) {
-                Operation operation = history.get(position);
+            for (int index = 0; index < history.size(); index++) {
+                Operation operation = history.get(index);
                 if (operation.type() != Operation.Type.INVOKE || !operation.ofClient()) {
                     continue;
                 }
-                int pair = history.pairOf(position);
+                int pair = history.pairOf(index);
                 if (pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL) {
                     continue;
                 }
@@ -304,7 +308,7 @@ final class HistoryCheck {
                     parts.put(operation.key(), part);
                     ordered.add(part);
                 }
-                part.add(position);
+                part.add(index);
             }
             return ordered;
         }
@@ -316,31 +320,31 @@ final class HistoryCheck {
         if (impossible >= 0) {
             return SearchResult.invalidBecauseOf(calls, impossible);
         }
-        SearchResult answer = quickly(calls, initial, meter);
-        return answer != null ? answer : Search.run(calls, initial, meter);
+        SearchResult result = trySpecializedChecks(calls, initial, meter);
+        return result != null ? result : Search.run(calls, initial, meter);
     }
 
     /** Returns the first call whose response is illegal in every state, or -1 if there is none. */
     private static int impossible(Calls calls) {
-        if (calls.actions().stream().allMatch(action -> action.impossible() == null)) {
+        if (calls.actions().stream().allMatch(action -> action.impossibleReason() == null)) {
             return -1;
         }
         for (int call = 0; call < calls.size(); call++) {
-            if (calls.actionOf(call).impossible() != null) {
+            if (calls.actionOf(call).impossibleReason() != null) {
                 return call;
             }
         }
         return -1;
     }
 
-    private static @Nullable SearchResult quickly(Calls calls, Object initial, BudgetMeter meter) {
-        SearchResult answer = UniqueRegister.check(calls, initial);
-        if (answer == null) {
-            answer = FifoMonitor.check(calls, initial);
+    private static @Nullable SearchResult trySpecializedChecks(Calls calls, Object initial, BudgetMeter meter) {
+        SearchResult result = UniqueRegister.check(calls, initial);
+        if (result == null) {
+            result = FifoMonitor.check(calls, initial);
         }
-        if (answer == null) {
-            answer = BagMonitor.check(calls, initial);
+        if (result == null) {
+            result = BagMonitor.check(calls, initial);
         }
-        return answer != null ? answer : SetMonitor.check(calls, initial, meter);
+        return result != null ? result : SetMonitor.check(calls, initial, meter);
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017, section 4), optimized to keep
- * the set of configurations small. As in {@link PlainSearch}, pending calls are applied only when a call returns, and
+ * the set of configurations small. As in {@link ReferenceSearch}, pending calls are applied only when a call returns, and
  * the returning call must have taken effect by then. The optimizations are:
  *
  * <ol>
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Unobserved overwrites.</b> When an overwrite is applied, any other pending overwrite may have taken effect
  *       unobserved just before it. Instead of branching, the search marks such a call as <em>free</em>: it may return
  *       without being applied, or be applied later. An overwrite that writes the current value is also free.
- *   <li><b>Covering.</b> A configuration is dropped if another allows all of its continuations ({@link Layout#covers}).
+ *   <li><b>Covering.</b> A configuration is dropped if another allows all of its continuations ({@link ConfigurationLayout#covers}).
  *   <li><b>Unobserved steps.</b> If an overwrite or an indeterminate call enables no eager read, it is not followed
  *       directly by an overwrite. Its effect would never be observed, and omitting it leads to a configuration that
  *       covers the result.
@@ -39,56 +39,56 @@ import org.jspecify.annotations.Nullable;
 final class Search {
     private final Calls calls;
     private final BudgetMeter meter;
-    private final Layout layout;
+    private final ConfigurationLayout layout;
     private final int[] events;
     private final Transitions transitions;
     private final Effect[] effects;
 
     // Pending ok calls. Reads are unordered; all other calls are sorted by completion.
-    private int[] openReads = new int[16];
-    private int openReadCount;
+    private int[] pendingReads = new int[16];
+    private int pendingReadCount;
     private int[] pending = new int[16];
     private int pendingCount;
-    private final long[] openOverwrites;
+    private final long[] pendingOverwrites;
 
     // Indeterminate calls: the number invoked so far per action, and the actions for which that number is not zero.
     private final int[] available;
-    private int[] unknown = new int[16];
-    private int unknownCount;
+    private int[] indeterminateActions = new int[16];
+    private int indeterminateActionCount;
 
     // Calls invoked since the last completion, which the configurations do not reflect yet.
-    private int[] fresh = new int[16];
-    private int freshCount;
+    private int[] newCalls = new int[16];
+    private int newCallCount;
 
     // Cached per state and event: the bits of pending reads that are legal, and of overwrites that change nothing.
-    private long[] atOnce = new long[0];
-    private int[] atOnceEvent = new int[0];
+    private long[] eagerMasks = new long[0];
+    private int[] eagerMaskEvent = new int[0];
     private int eventNumber;
-    private int position;
-    private int lost = -1;
+    private int completionIndex;
+    private int unobservedState = -1;
     private Action returning = state -> List.of();
 
     private final @Nullable AppendLookahead lookahead;
-    private final int[] tried;
+    private final int[] lastTrial;
     private int trial;
     private Configurations current;
     private Configurations next;
     private final Configurations work;
     private final long[] base;
     private final long[] scratch;
-    private long looked;
+    private long explored;
 
     private Search(Calls calls, Object initial, BudgetMeter meter) {
         this.calls = calls;
         this.meter = meter;
         this.events = calls.events();
-        this.layout = new Layout(calls, events);
+        this.layout = new ConfigurationLayout(calls, events);
         this.transitions = new Transitions(calls.actions(), meter);
         this.effects = calls.actions().stream().map(Action::effect).toArray(Effect[]::new);
-        this.openOverwrites = new long[layout.free - layout.used];
+        this.pendingOverwrites = new long[layout.free - layout.used];
         this.available = new int[calls.actions().size()];
         this.lookahead = AppendLookahead.of(calls);
-        this.tried = new int[calls.actions().size()];
+        this.lastTrial = new int[calls.actions().size()];
         this.current = new Configurations(layout, meter);
         this.next = new Configurations(layout, meter);
         this.work = new Configurations(layout, meter);
@@ -100,13 +100,13 @@ final class Search {
 
     /** Searches for a linearization of the calls. */
     static SearchResult run(Calls calls, Object initial, BudgetMeter meter) {
-        Calls seen = UnseenCalls.only(calls);
-        Search search = new Search(seen, initial, meter);
-        SearchResult answer = search.run();
-        if (answer.isInvalid() && search.lookahead != null) {
-            return firstFailing(seen, initial, meter, answer, search.lookahead.horizon());
+        Calls observedCalls = UnobservedCalls.drop(calls);
+        Search search = new Search(observedCalls, initial, meter);
+        SearchResult result = search.run();
+        if (result.isInvalid() && search.lookahead != null) {
+            return firstFailing(observedCalls, initial, meter, result, search.lookahead.horizon());
         }
-        return answer;
+        return result;
     }
 
     /**
@@ -117,7 +117,7 @@ final class Search {
             Calls calls, Object initial, BudgetMeter meter, SearchResult early, int horizon) {
         int[] returns = IntStream.range(0, calls.size())
                 .map(calls::returned)
-                .filter(position -> position >= early.failing() && position <= horizon)
+                .filter(completionIndex -> completionIndex >= early.failing() && completionIndex <= horizon)
                 .sorted()
                 .toArray();
         int low = 0;
@@ -127,7 +127,7 @@ final class Search {
             // Lookahead applies only to reads, writes and appends. Writes and appends do not depend on their responses,
             // and upTo drops pending reads.
             Calls prefix = calls.upTo(returns[middle], invocation -> calls.actionOf(calls.invokedAt(invocation)));
-            if (new Search(UnseenCalls.only(prefix), initial, meter).run().isInvalid()) {
+            if (new Search(UnobservedCalls.drop(prefix), initial, meter).run().isInvalid()) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -144,71 +144,71 @@ final class Search {
                 continue;
             }
             eventNumber++;
-            position = calls.returned(call);
+            completionIndex = calls.returned(call);
             if (lookahead != null) {
-                lookahead.advance(position);
+                lookahead.advance(completionIndex);
             }
-            welcomeFresh();
+            applyNewCalls();
             complete(call);
             if (current.alive() == 0) {
-                return SearchResult.invalid(calls.returned(call), lastStates(), looked);
+                return SearchResult.invalid(calls.returned(call), lastStates(), explored);
             }
         }
-        return SearchResult.valid(looked);
+        return SearchResult.valid(explored);
     }
 
     private void invoke(int call) {
         int action = calls.action(call);
-        if (!calls.certain(call)) {
+        if (!calls.ok(call)) {
             if (available[action]++ == 0) {
-                unknown = room(unknown, unknownCount);
-                unknown[unknownCount++] = action;
+                indeterminateActions = ensureCapacity(indeterminateActions, indeterminateActionCount);
+                indeterminateActions[indeterminateActionCount++] = action;
             }
             return;
         }
-        fresh = room(fresh, freshCount);
-        fresh[freshCount++] = call;
+        newCalls = ensureCapacity(newCalls, newCallCount);
+        newCalls[newCallCount++] = call;
         if (effects[action] == Effect.READS) {
-            openReads = room(openReads, openReadCount);
-            openReads[openReadCount++] = call;
+            pendingReads = ensureCapacity(pendingReads, pendingReadCount);
+            pendingReads[pendingReadCount++] = call;
             return;
         }
         if (effects[action] == Effect.OVERWRITES) {
-            openOverwrites[layout.slot[call] >> 6] |= 1L << layout.slot[call];
+            pendingOverwrites[layout.slot[call] >> 6] |= 1L << layout.slot[call];
         }
-        pending = room(pending, pendingCount);
-        int place = pendingCount++;
-        while (place > 0 && calls.returned(pending[place - 1]) > calls.returned(call)) {
-            pending[place] = pending[place - 1];
-            place--;
+        pending = ensureCapacity(pending, pendingCount);
+        int entry = pendingCount++;
+        while (entry > 0 && calls.returned(pending[entry - 1]) > calls.returned(call)) {
+            pending[entry] = pending[entry - 1];
+            entry--;
         }
-        pending[place] = call;
+        pending[entry] = call;
     }
 
-    private static int[] room(int[] list, int count) {
+    private static int[] ensureCapacity(int[] list, int count) {
         return count < list.length ? list : Arrays.copyOf(list, count * 2);
     }
 
     /** Applies the newly invoked calls in every configuration whose state they leave unchanged. */
-    private void welcomeFresh() {
-        if (freshCount == 0) {
+    private void applyNewCalls() {
+        if (newCallCount == 0) {
             return;
         }
         long[] words = current.words();
-        for (int place = 0; place < current.size(); place++) {
-            if (!current.isAlive(place)) {
+        for (int entry = 0; entry < current.size(); entry++) {
+            if (!current.isAlive(entry)) {
                 continue;
             }
-            int offset = current.offset(place);
+            int offset = current.offset(entry);
             int state = (int) words[offset];
-            for (int i = 0; i < freshCount; i++) {
-                int call = fresh[i];
-                if (atOnceIn(state, call)) {
+            for (int i = 0; i < newCallCount; i++) {
+                int call = newCalls[i];
+                if (isEager(state, call)) {
                     words[offset + wordOf(call, true)] |= 1L << layout.slot[call];
                 }
             }
         }
-        freshCount = 0;
+        newCallCount = 0;
     }
 
     /** Returns the word that holds the call's bit. For an overwrite, {@code unseen} selects free instead of used. */
@@ -226,17 +226,17 @@ final class Search {
         int freeWord = wordOf(call, true);
         long bit = 1L << layout.slot[call];
         if (allDone(doneWord, bit)) {
-            forgetInPlace(doneWord, bit);
+            clearBitInPlace(doneWord, bit);
         } else {
             returning = calls.actionOf(call);
             next.clear();
             work.clear();
             long[] words = current.words();
-            for (int place = 0; place < current.size(); place++) {
-                if (!current.isAlive(place)) {
+            for (int entry = 0; entry < current.size(); entry++) {
+                if (!current.isAlive(entry)) {
                     continue;
                 }
-                System.arraycopy(words, current.offset(place), base, 0, base.length);
+                System.arraycopy(words, current.offset(entry), base, 0, base.length);
                 if ((base[doneWord] & bit) == 0) {
                     work.add(base, false);
                     continue;
@@ -244,19 +244,19 @@ final class Search {
                 base[doneWord] &= ~bit;
                 next.add(base, false);
             }
-            for (int place = 0; place < work.size(); place++) {
-                if ((place & 63) == 0) {
+            for (int entry = 0; entry < work.size(); entry++) {
+                if ((entry & 63) == 0) {
                     meter.checkTime();
                 }
-                if (work.isAlive(place)) {
-                    System.arraycopy(work.words(), work.offset(place), base, 0, base.length);
-                    expand(doneWord, freeWord, bit, work.isFruitless(place));
+                if (work.isAlive(entry)) {
+                    System.arraycopy(work.words(), work.offset(entry), base, 0, base.length);
+                    expand(doneWord, freeWord, bit, work.isUnobserved(entry));
                 }
             }
-            looked += work.size();
-            Configurations spent = current;
+            explored += work.size();
+            Configurations previous = current;
             current = next;
-            next = spent;
+            next = previous;
         }
         close(call);
     }
@@ -264,49 +264,49 @@ final class Search {
     /** Returns the states in which the most recently completed call could not be applied. */
     private List<Object> lastStates() {
         return IntStream.range(0, work.size())
-                .map(place -> (int) work.words()[work.offset(place)])
+                .map(entry -> (int) work.words()[work.offset(entry)])
                 .distinct()
-                .limit(SearchResult.STATES)
+                .limit(SearchResult.MAX_STATES)
                 .mapToObj(transitions::state)
-                .filter(state -> !state.equals(AppendLookahead.LOST))
+                .filter(state -> !state.equals(AppendLookahead.UNOBSERVED))
                 .toList();
     }
 
     private boolean allDone(int doneWord, long bit) {
         long[] words = current.words();
-        for (int place = 0; place < current.size(); place++) {
-            if (current.isAlive(place) && (words[current.offset(place) + doneWord] & bit) == 0) {
+        for (int entry = 0; entry < current.size(); entry++) {
+            if (current.isAlive(entry) && (words[current.offset(entry) + doneWord] & bit) == 0) {
                 return false;
             }
         }
         return true;
     }
 
-    private void forgetInPlace(int doneWord, long bit) {
+    private void clearBitInPlace(int doneWord, long bit) {
         long[] words = current.words();
-        for (int place = 0; place < current.size(); place++) {
-            words[current.offset(place) + doneWord] &= ~bit;
+        for (int entry = 0; entry < current.size(); entry++) {
+            words[current.offset(entry) + doneWord] &= ~bit;
         }
     }
 
     private void close(int call) {
         if (effects[calls.action(call)] == Effect.READS) {
-            for (int i = 0; i < openReadCount; i++) {
-                if (openReads[i] == call) {
-                    openReads[i] = openReads[--openReadCount];
+            for (int i = 0; i < pendingReadCount; i++) {
+                if (pendingReads[i] == call) {
+                    pendingReads[i] = pendingReads[--pendingReadCount];
                     return;
                 }
             }
         }
         if (effects[calls.action(call)] == Effect.OVERWRITES) {
-            openOverwrites[layout.slot[call] >> 6] &= ~(1L << layout.slot[call]);
+            pendingOverwrites[layout.slot[call] >> 6] &= ~(1L << layout.slot[call]);
         }
         // Pending calls are sorted by completion, so the completed call is the first.
         System.arraycopy(pending, 1, pending, 0, --pendingCount);
     }
 
     /** Generates the successors of {@code base}, a configuration in which the returning call is not yet applied. */
-    private void expand(int doneWord, int freeWord, long bit, boolean fruitless) {
+    private void expand(int doneWord, int freeWord, long bit, boolean unobserved) {
         if (freeWord != doneWord && (base[freeWord] & bit) != 0) {
             restore();
             scratch[freeWord] &= ~bit;
@@ -317,43 +317,43 @@ final class Search {
         for (int i = 0; i < pendingCount; i++) {
             int call = pending[i];
             int action = calls.action(call);
-            if ((base[wordOf(call, false)] & (1L << layout.slot[call])) != 0 || tried[action] == trial) {
+            if ((base[wordOf(call, false)] & (1L << layout.slot[call])) != 0 || lastTrial[action] == trial) {
                 continue;
             }
-            tried[action] = trial;
+            lastTrial[action] = trial;
             boolean overwrites = effects[action] == Effect.OVERWRITES;
-            if (overwrites && fruitless) {
+            if (overwrites && unobserved) {
                 continue;
             }
             int code = next(state, action);
             if (code == Transitions.IMPOSSIBLE) {
                 continue;
             }
-            if (code == state && overwrites && !frees(call)) {
+            if (code == state && overwrites && !hasOverwriteToFree(call)) {
                 continue;
             }
             for (int choice = 0; choice < choices(code); choice++) {
                 restore();
                 scratch[wordOf(call, false)] |= 1L << layout.slot[call];
-                boolean fruit = enter(choice(code, choice), overwrites) || !overwrites;
-                settle(doneWord, bit, !fruit);
+                boolean observed = enter(choice(code, choice), overwrites) || !overwrites;
+                enqueueSuccessor(doneWord, bit, !observed);
             }
         }
-        for (int i = 0; i < unknownCount; i++) {
-            int action = unknown[i];
+        for (int i = 0; i < indeterminateActionCount; i++) {
+            int action = indeterminateActions[i];
             boolean overwrites = effects[action] == Effect.OVERWRITES;
-            if (tried[action] == trial || (overwrites && fruitless) || spentAll(action)) {
+            if (lastTrial[action] == trial || (overwrites && unobserved) || allApplied(action)) {
                 continue;
             }
             int code = next(state, action);
-            if (code == Transitions.IMPOSSIBLE || (code == state && (!overwrites || !frees(-1)))) {
+            if (code == Transitions.IMPOSSIBLE || (code == state && (!overwrites || !hasOverwriteToFree(-1)))) {
                 continue;
             }
             for (int choice = 0; choice < choices(code); choice++) {
                 restore();
                 scratch[layout.countWord[action]] += 1L << layout.countShift[action];
-                boolean fruit = enter(choice(code, choice), overwrites);
-                settle(doneWord, bit, !fruit);
+                boolean observed = enter(choice(code, choice), overwrites);
+                enqueueSuccessor(doneWord, bit, !observed);
             }
         }
     }
@@ -370,16 +370,16 @@ final class Search {
         return code >= 0 ? code : transitions.choices(code)[number];
     }
 
-    private boolean spentAll(int action) {
+    private boolean allApplied(int action) {
         long count = base[layout.countWord[action]] >>> layout.countShift[action];
         return (count & ((1L << layout.countWidth[action]) - 1)) >= available[action];
     }
 
     /** Returns whether a pending overwrite other than this call is neither used nor free in {@code base}. */
-    private boolean frees(int call) {
-        int span = openOverwrites.length;
+    private boolean hasOverwriteToFree(int call) {
+        int span = pendingOverwrites.length;
         for (int i = 0; i < span; i++) {
-            long bound = openOverwrites[i] & ~base[layout.used + i] & ~base[layout.free + i];
+            long bound = pendingOverwrites[i] & ~base[layout.used + i] & ~base[layout.free + i];
             if (call >= 0 && layout.slot[call] >> 6 == i) {
                 bound &= ~(1L << layout.slot[call]);
             }
@@ -393,38 +393,38 @@ final class Search {
     /** Moves {@code scratch} to the given state and applies eager reads. Returns whether there were any. */
     private boolean enter(int state, boolean overwritten) {
         scratch[0] = state;
-        int span = openOverwrites.length;
-        int masks = atOnce(state);
-        boolean fruit = false;
+        int span = pendingOverwrites.length;
+        int masks = eagerMasks(state);
+        boolean observed = false;
         for (int i = layout.reads; i < layout.used; i++) {
-            long more = atOnce[masks + i - layout.reads] & ~scratch[i];
-            fruit |= more != 0;
+            long more = eagerMasks[masks + i - layout.reads] & ~scratch[i];
+            observed |= more != 0;
             scratch[i] |= more;
         }
         for (int i = 0; i < span; i++) {
-            long unseen = overwritten ? openOverwrites[i] : atOnce[masks + layout.used - layout.reads + i];
+            long unseen = overwritten ? pendingOverwrites[i] : eagerMasks[masks + layout.used - layout.reads + i];
             scratch[layout.free + i] = (scratch[layout.free + i] | unseen) & ~scratch[layout.used + i];
         }
-        return fruit;
+        return observed;
     }
 
-    /** Returns the offset in {@link #atOnce} of the bits of the pending calls that leave this state unchanged. */
-    private int atOnce(int state) {
+    /** Returns the offset in {@link #eagerMasks} of the bits of the pending calls that leave this state unchanged. */
+    private int eagerMasks(int state) {
         int width = layout.free - layout.reads;
-        if (state >= atOnceEvent.length) {
-            int longer = Math.max(transitions.size(), atOnceEvent.length * 2);
-            meter.occupy((8L * width + 4) * (longer - atOnceEvent.length));
-            atOnceEvent = Arrays.copyOf(atOnceEvent, longer);
-            atOnce = Arrays.copyOf(atOnce, Math.multiplyExact(longer, width));
+        if (state >= eagerMaskEvent.length) {
+            int capacity = Math.max(transitions.size(), eagerMaskEvent.length * 2);
+            meter.allocate((8L * width + 4) * (capacity - eagerMaskEvent.length));
+            eagerMaskEvent = Arrays.copyOf(eagerMaskEvent, capacity);
+            eagerMasks = Arrays.copyOf(eagerMasks, Math.multiplyExact(capacity, width));
         }
         int offset = state * width;
-        if (atOnceEvent[state] == eventNumber) {
+        if (eagerMaskEvent[state] == eventNumber) {
             return offset;
         }
-        atOnceEvent[state] = eventNumber;
-        Arrays.fill(atOnce, offset, offset + width, 0);
-        for (int i = 0; i < openReadCount; i++) {
-            mark(offset, state, openReads[i]);
+        eagerMaskEvent[state] = eventNumber;
+        Arrays.fill(eagerMasks, offset, offset + width, 0);
+        for (int i = 0; i < pendingReadCount; i++) {
+            mark(offset, state, pendingReads[i]);
         }
         for (int i = 0; i < pendingCount; i++) {
             mark(offset, state, pending[i]);
@@ -433,8 +433,8 @@ final class Search {
     }
 
     private void mark(int offset, int state, int call) {
-        if (atOnceIn(state, call)) {
-            atOnce[offset + wordOf(call, false) - layout.reads] |= 1L << layout.slot[call];
+        if (isEager(state, call)) {
+            eagerMasks[offset + wordOf(call, false) - layout.reads] |= 1L << layout.slot[call];
         }
     }
 
@@ -442,77 +442,77 @@ final class Search {
      * Returns whether the call can be applied eagerly in this state. A CHANGES call never can, even if it is a no-op
      * here, because its effect may be needed in a later state.
      */
-    private boolean atOnceIn(int state, int call) {
+    private boolean isEager(int state, int call) {
         int action = calls.action(call);
         return effects[action] != Effect.CHANGES && next(state, action) == state;
     }
 
     /** Returns the state after the action, encoded as in {@link Transitions#next}. */
     private int next(int state, int action) {
-        if (state != lost) {
+        if (state != unobservedState) {
             return transitions.next(state, action);
         }
         return switch (effects[action]) {
             case READS -> Transitions.IMPOSSIBLE;
-            case CHANGES -> lost;
+            case CHANGES -> unobservedState;
             case OVERWRITES -> transitions.next(transitions.number(Optional.empty()), action);
         };
     }
 
     /**
      * Returns whether an upcoming read is impossible from {@code scratch}. As a side effect, replaces a value that no
-     * read can observe with {@link AppendLookahead#LOST}.
+     * read can observe with {@link AppendLookahead#UNOBSERVED}.
      */
-    private boolean leadsNowhere(AppendLookahead ahead) {
+    private boolean isDeadEnd(AppendLookahead ahead) {
         Object state = transitions.state((int) scratch[0]);
         int i = 0;
         for (int read = ahead.read(i); read >= 0; read = ahead.read(++i)) {
             if (!isDone(read)
-                    && !ahead.leadsTo(state, read)
-                    && !begunByOpenWrite(ahead, read)
-                    && !ahead.begunByLaterWrite(read)) {
+                    && !ahead.isPrefixOf(state, read)
+                    && !hasPrefixFromPendingWrite(ahead, read)
+                    && !ahead.hasPrefixFromLaterWrite(read)) {
                 return true;
             }
         }
-        if (lost < 0) {
-            lost = transitions.number(AppendLookahead.LOST);
+        if (unobservedState < 0) {
+            unobservedState = transitions.number(AppendLookahead.UNOBSERVED);
         }
-        if (scratch[0] != lost && isLost(ahead, state)) {
-            scratch[0] = lost;
+        if (scratch[0] != unobservedState && isUnobservable(ahead, state)) {
+            scratch[0] = unobservedState;
         }
         return false;
     }
 
     private boolean isDone(int read) {
-        return calls.invoked(read) < position && (scratch[wordOf(read, false)] & (1L << layout.slot[read])) != 0;
+        return calls.invoked(read) < completionIndex && (scratch[wordOf(read, false)] & (1L << layout.slot[read])) != 0;
     }
 
-    private boolean begunByOpenWrite(AppendLookahead ahead, int read) {
+    private boolean hasPrefixFromPendingWrite(AppendLookahead ahead, int read) {
         for (int i = 0; i < pendingCount; i++) {
             Action action = calls.actionOf(pending[i]);
-            if (isOpenWrite(pending[i]) && ahead.begins(action, read)) {
+            if (isUnappliedWrite(pending[i]) && ahead.writesPrefixOf(action, read)) {
                 return true;
             }
         }
-        for (int i = 0; i < unknownCount; i++) {
-            if (effects[unknown[i]] == Effect.OVERWRITES
-                    && ahead.begins(calls.actions().get(unknown[i]), read)) {
+        for (int i = 0; i < indeterminateActionCount; i++) {
+            if (effects[indeterminateActions[i]] == Effect.OVERWRITES
+                    && ahead.writesPrefixOf(calls.actions().get(indeterminateActions[i]), read)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean isOpenWrite(int call) {
+    private boolean isUnappliedWrite(int call) {
         return effects[calls.action(call)] == Effect.OVERWRITES
                 && (scratch[wordOf(call, false)] & (1L << layout.slot[call])) == 0;
     }
 
     /** Returns whether a pending write must replace the value before any read can observe it. */
-    private boolean isLost(AppendLookahead ahead, Object state) {
+    private boolean isUnobservable(AppendLookahead ahead, Object state) {
         int deadline = Calls.NEVER;
         for (int i = 0; i < pendingCount; i++) {
-            boolean bound = isOpenWrite(pending[i])
+            boolean bound = isUnappliedWrite(pending[i])
                     && (scratch[wordOf(pending[i], true)] & (1L << layout.slot[pending[i]])) == 0;
             if (bound) {
                 deadline = Math.min(deadline, calls.returned(pending[i]));
@@ -521,14 +521,14 @@ final class Search {
         if (deadline == Calls.NEVER) {
             return false;
         }
-        for (int i = 0; i < openReadCount; i++) {
-            if (!isDone(openReads[i]) && ahead.leadsTo(state, openReads[i])) {
+        for (int i = 0; i < pendingReadCount; i++) {
+            if (!isDone(pendingReads[i]) && ahead.isPrefixOf(state, pendingReads[i])) {
                 return false;
             }
         }
         int i = 0;
         for (int read = ahead.laterRead(i); read >= 0 && calls.invoked(read) < deadline; read = ahead.laterRead(++i)) {
-            if (ahead.leadsTo(state, read)) {
+            if (ahead.isPrefixOf(state, read)) {
                 return false;
             }
         }
@@ -536,13 +536,13 @@ final class Search {
     }
 
     /** Adds {@code scratch} to the next set if the returning call has been applied, or else queues it for expansion. */
-    private void settle(int doneWord, long bit, boolean fruitless) {
-        if (lookahead != null && leadsNowhere(lookahead)) {
+    private void enqueueSuccessor(int doneWord, long bit, boolean unobserved) {
+        if (lookahead != null && isDeadEnd(lookahead)) {
             return;
         }
         if ((scratch[doneWord] & bit) == 0) {
-            if (scratch[0] == lost || returning.canStillHappen(transitions.state((int) scratch[0]))) {
-                work.add(scratch, fruitless);
+            if (scratch[0] == unobservedState || returning.isStillPossible(transitions.state((int) scratch[0]))) {
+                work.add(scratch, unobserved);
             }
             return;
         }

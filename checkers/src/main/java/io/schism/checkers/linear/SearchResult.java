@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param failing the history index of the completion at which the search failed, or -1 if unknown
  * @param core the invocation indexes of calls that, together with their dependencies, are already invalid; null if
  *     unknown
- * @param states up to {@link #STATES} states that were possible just before the failing completion, if known
+ * @param states up to {@link #MAX_STATES} states that were possible just before the failing completion, if known
  * @param configurations the number of configurations explored
  */
 record SearchResult(
         Verdict verdict, int failing, @Nullable List<Integer> core, List<Object> states, long configurations) {
     /** The maximum number of states kept as evidence. */
-    static final int STATES = 16;
+    static final int MAX_STATES = 16;
 
     static SearchResult valid(long configurations) {
         return new SearchResult(Verdict.VALID, -1, null, List.of(), configurations);
@@ -31,9 +31,9 @@ record SearchResult(
 
     /** Returns an invalid result that is caused by the given calls. */
     static SearchResult invalidBecauseOf(Calls calls, int... core) {
-        List<Integer> positions =
+        List<Integer> indexes =
                 Arrays.stream(core).mapToObj(call -> calls.invoked(call)).toList();
-        return new SearchResult(Verdict.INVALID, -1, positions, List.of(), 0);
+        return new SearchResult(Verdict.INVALID, -1, indexes, List.of(), 0);
     }
 
     boolean isInvalid() {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an element is added more than once, the add that was invoked first gets the element's level, because it is the
  * least constrained. Every other add is raised to the highest level that completed before its invocation, which is the
- * lowest level it can have. Unobserved indeterminate adds are dropped ({@link UnseenCalls}). An indeterminate add of an
+ * lowest level it can have. Unobserved indeterminate adds are dropped ({@link UnobservedCalls}). An indeterminate add of an
  * observed element counts only if it was invoked first, and is treated as never returning.
  */
 final class SetMonitor {
@@ -53,37 +53,39 @@ final class SetMonitor {
         if (!(initial instanceof Set<?> start) || (reads && others)) {
             return null;
         }
-        return reads ? new SetMonitor(UnseenCalls.only(all)).growing(start) : alone(all, start, meter);
+        return reads
+                ? new SetMonitor(UnobservedCalls.drop(all)).checkGrowOnly(start)
+                : checkEachElement(all, start, meter);
     }
 
-    private static SearchResult alone(Calls all, Set<?> initial, BudgetMeter meter) {
+    private static SearchResult checkEachElement(Calls all, Set<?> initial, BudgetMeter meter) {
         Map<Object, BitSet> byElement = new LinkedHashMap<>();
         for (int call = 0; call < all.size(); call++) {
             Object element = all.actionOf(call).group();
             byElement.computeIfAbsent(element, any -> new BitSet()).set(call);
         }
-        long looked = 0;
-        for (Map.Entry<Object, BitSet> one : byElement.entrySet()) {
+        long explored = 0;
+        for (Map.Entry<Object, BitSet> entry : byElement.entrySet()) {
             meter.checkTime();
-            Set<?> start = initial.contains(one.getKey()) ? Set.of(one.getKey()) : Set.of();
-            SearchResult answer = Search.run(all.restricted(one.getValue()).compacted(), start, meter);
-            looked += answer.configurations();
-            if (answer.isInvalid()) {
+            Set<?> start = initial.contains(entry.getKey()) ? Set.of(entry.getKey()) : Set.of();
+            SearchResult result = Search.run(all.restricted(entry.getValue()).compacted(), start, meter);
+            explored += result.configurations();
+            if (result.isInvalid()) {
                 // Report a core rather than a failing index, because another element may have failed earlier.
-                return SearchResult.invalidBecauseOf(all, all.returnedAt(answer.failing()));
+                return SearchResult.invalidBecauseOf(all, all.returnedAt(result.failing()));
             }
         }
-        return SearchResult.valid(looked);
+        return SearchResult.valid(explored);
     }
 
-    private SearchResult growing(Set<?> initial) {
+    private SearchResult checkGrowOnly(Set<?> initial) {
         Integer[] reads = IntStream.range(0, calls.size())
                 .filter(call -> calls.actionOf(call) instanceof SetAction.ReadAll)
                 .boxed()
                 .toArray(Integer[]::new);
         Arrays.sort(reads, Comparator.comparingInt(call -> elements(call).size()));
-        Map<Object, Integer> seenFrom = new HashMap<>();
-        initial.forEach(element -> seenFrom.put(element, 0));
+        Map<Object, Integer> elementLevels = new HashMap<>();
+        initial.forEach(element -> elementLevels.put(element, 0));
         Set<?> before = initial;
         int height = 0;
         int previous = -1;
@@ -96,17 +98,15 @@ final class SetMonitor {
             if (now.size() > before.size() || height == 0) {
                 height += 2;
                 for (Object element : now) {
-                    seenFrom.putIfAbsent(element, height - 1);
+                    elementLevels.putIfAbsent(element, height - 1);
                 }
             }
             level[call] = height;
             before = now;
             previous = call;
         }
-        int[] contradiction = place(seenFrom, height + 1, reads);
-        return contradiction == null
-                ? SearchResult.valid(calls.size())
-                : SearchResult.invalidBecauseOf(calls, contradiction);
+        int[] violation = assignLevels(elementLevels, height + 1, reads);
+        return violation == null ? SearchResult.valid(calls.size()) : SearchResult.invalidBecauseOf(calls, violation);
     }
 
     private Set<Object> elements(int call) {
@@ -114,43 +114,43 @@ final class SetMonitor {
     }
 
     /** Assigns levels to the adds and returns the calls involved in a violation, or null if there is none. */
-    private int @Nullable [] place(Map<Object, Integer> seenFrom, int top, Integer[] reads) {
-        Map<Object, Integer> adders = new HashMap<>();
-        BitSet again = new BitSet();
-        BitSet left = new BitSet();
+    private int @Nullable [] assignLevels(Map<Object, Integer> elementLevels, int top, Integer[] reads) {
+        Map<Object, Integer> firstAdds = new HashMap<>();
+        BitSet repeatedAdds = new BitSet();
+        BitSet ignoredAdds = new BitSet();
         for (int call = 0; call < calls.size(); call++) {
             if (!(calls.actionOf(call) instanceof SetAction.Add add)) {
                 continue;
             }
-            level[call] = seenFrom.getOrDefault(add.element(), top);
-            boolean first = adders.putIfAbsent(add.element(), call) == null;
+            level[call] = elementLevels.getOrDefault(add.element(), top);
+            boolean first = firstAdds.putIfAbsent(add.element(), call) == null;
             if (!first || level[call] == 0) {
-                again.set(call);
-                if (!calls.certain(call)) {
-                    left.set(call);
+                repeatedAdds.set(call);
+                if (!calls.ok(call)) {
+                    ignoredAdds.set(call);
                 }
             }
         }
         for (int read : reads) {
             for (Object element : elements(read)) {
-                if (!adders.containsKey(element) && seenFrom.getOrDefault(element, 0) != 0) {
+                if (!firstAdds.containsKey(element) && elementLevels.getOrDefault(element, 0) != 0) {
                     return new int[] {read};
                 }
             }
         }
-        return falling(again, left);
+        return findDecreasingLevel(repeatedAdds, ignoredAdds);
     }
 
-    private int @Nullable [] falling(BitSet again, BitSet left) {
+    private int @Nullable [] findDecreasingLevel(BitSet repeatedAdds, BitSet ignoredAdds) {
         int highest = 0;
         int highestCall = -1;
         for (int event : calls.events()) {
             int call = event >> 1;
-            if (left.get(call)) {
+            if (ignoredAdds.get(call)) {
                 continue;
             }
             if ((event & 1) == 0) {
-                if (again.get(call)) {
+                if (repeatedAdds.get(call)) {
                     level[call] = Math.max(level[call], highest);
                 }
                 if (level[call] < highest) {

@@ -1,7 +1,7 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
 import java.util.BitSet;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reduces the calls on a key to a small counterexample. The selected calls are unmodified and fail on their own at the
  * same call, the <em>target</em>. To stay representative of the whole history, the selection includes the deciding
- * calls ({@link Grounds}). If few extra calls are needed, it also reproduces the exact states that the target could
+ * calls ({@link ViolationReason}). If few extra calls are needed, it also reproduces the exact states that the target could
  * have observed.
  *
  * <p>Tries increasingly long suffixes that end at the target, then removes calls in decreasing chunks (after Zeller and
@@ -23,20 +23,20 @@ import org.jspecify.annotations.Nullable;
  * time budget runs out.
  */
 final class Shrinker {
-    private static final int MOST_STATES = 16;
-    private static final int MORE_FOR_STATES = 6;
-    private static final int TRIES_FOR_STATES = 5;
-    private static final int MOST_WITHOUT_STATES = 200;
-    private static final int MOST_FOR_STATES = 5_000;
-    private static final int MOST_REPAIRS = 100;
-    private static final long STEPS_A_TRY = 2_000;
+    private static final int MAX_STATES = 16;
+    private static final int MAX_EXTRA_CALLS_FOR_STATES = 6;
+    private static final int MAX_ATTEMPTS_FOR_STATES = 5;
+    private static final int MAX_CALLS_WITHOUT_STATES = 200;
+    private static final int MAX_CALLS_FOR_STATES = 5_000;
+    private static final int MAX_REPAIRS = 100;
+    private static final long STEPS_PER_ATTEMPT = 2_000;
     private static final long STEPS_FOR_STATES = 50_000;
 
     /** The maximum number of calls examined across all attempts, which takes about one second. */
-    private static final long MOST_WORK = 3_000_000;
+    private static final long MAX_WORK = 3_000_000;
 
     private final Calls all;
-    private final int unseen;
+    private final int unobserved;
     private final int target;
     private final int failing;
     private final Object initial;
@@ -50,8 +50,8 @@ final class Shrinker {
      * @param failing the history index of that completion
      */
     Shrinker(Calls calls, int failing, Object initial, BudgetMeter meter) {
-        this.all = UnseenCalls.only(calls).compacted();
-        this.unseen = calls.size() - all.size();
+        this.all = UnobservedCalls.drop(calls).compacted();
+        this.unobserved = calls.size() - all.size();
         this.target = all.returnedAt(failing);
         this.failing = failing;
         this.initial = initial;
@@ -62,68 +62,68 @@ final class Shrinker {
      * A shrunk counterexample.
      *
      * @param states all states that the target could have observed in the whole history; empty if unknown or too many
-     * @param unseen the number of unobserved indeterminate calls that were dropped; other states are possible if they
+     * @param unobserved the number of unobserved indeterminate calls that were dropped; other states are possible if they
      *     took effect
      */
-    record Shrunk(Calls calls, Set<Object> states, int unseen) {}
+    record Counterexample(Calls calls, Set<Object> states, int unobserved) {}
 
     /**
      * Selects the calls of the counterexample.
      *
-     * @param grounds the reason for the violation, whose deciding calls are always kept
+     * @param reason the reason for the violation, whose deciding calls are always kept
      * @param core the invocation indexes of calls that are known to conflict
      */
-    Shrunk shrink(Grounds grounds, Collection<Integer> core) {
-        BitSet must = at(grounds.deciding());
-        must.set(target);
+    Counterexample shrink(ViolationReason reason, Collection<Integer> core) {
+        BitSet required = callsInvokedAt(reason.deciding());
+        required.set(target);
         BitSet whole = new BitSet();
         whole.set(0, all.size());
         BitSet first = whole;
         Set<Object> states = Set.of();
-        boolean needsStates = all.size() <= MOST_FOR_STATES;
+        boolean needsStates = all.size() <= MAX_CALLS_FOR_STATES;
         try {
             int tries = 0;
-            for (int length = 2; tries < TRIES_FOR_STATES && states.isEmpty(); length *= 2) {
-                BitSet some = at(core);
-                some.or(must);
-                some.set(Math.max(0, all.size() - length), all.size());
-                BitSet failingToo = explainedUpToTarget(some, must);
-                if (failingToo != null) {
-                    first = tries++ == 0 ? failingToo : first;
-                    whole = failingToo;
-                    states = needsStates ? everyState(failingToo) : states;
+            for (int length = 2; tries < MAX_ATTEMPTS_FOR_STATES && states.isEmpty(); length *= 2) {
+                BitSet selection = callsInvokedAt(core);
+                selection.or(required);
+                selection.set(Math.max(0, all.size() - length), all.size());
+                BitSet repaired = repair(selection, required);
+                if (repaired != null) {
+                    first = tries++ == 0 ? repaired : first;
+                    whole = repaired;
+                    states = needsStates ? exactStates(repaired) : states;
                 }
-                if (length >= all.size() || (failingToo != null && !needsStates)) {
+                if (length >= all.size() || (repaired != null && !needsStates)) {
                     break;
                 }
             }
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             states = Set.of(); // The current selection is still a counterexample, just not minimal.
         }
-        if (grounds.sentence() == null && !states.isEmpty()) {
-            return shrunk(fewer(whole, must, states), states);
+        if (reason.message() == null && !states.isEmpty()) {
+            return counterexample(minimize(whole, required, states), states);
         }
-        if (grounds.sentence() == null && whole.cardinality() <= MOST_WITHOUT_STATES) {
+        if (reason.message() == null && whole.cardinality() <= MAX_CALLS_WITHOUT_STATES) {
             // Without a reason or a list of states, the reader needs every call that changes the state.
             whole.stream()
                     .filter(call -> all.actionOf(call).effect() != Effect.READS)
-                    .forEach(must::set);
-            return shrunk(fewer(whole, must, Set.of()), Set.of());
+                    .forEach(required::set);
+            return counterexample(minimize(whole, required, Set.of()), Set.of());
         }
-        BitSet fewest = fewer(first, must, Set.of());
-        BitSet telling = states.isEmpty() ? fewest : fewer(whole, must, states);
-        return telling.cardinality() <= fewest.cardinality() + MORE_FOR_STATES
-                ? shrunk(telling, states)
-                : shrunk(fewest, Set.of());
+        BitSet fewest = minimize(first, required, Set.of());
+        BitSet withStates = states.isEmpty() ? fewest : minimize(whole, required, states);
+        return withStates.cardinality() <= fewest.cardinality() + MAX_EXTRA_CALLS_FOR_STATES
+                ? counterexample(withStates, states)
+                : counterexample(fewest, Set.of());
     }
 
-    private Shrunk shrunk(BitSet kept, Set<Object> states) {
-        return new Shrunk(all.restricted(kept).compacted(), states, unseen);
+    private Counterexample counterexample(BitSet kept, Set<Object> states) {
+        return new Counterexample(all.restricted(kept).compacted(), states, unobserved);
     }
 
-    private BitSet at(Collection<Integer> positions) {
+    private BitSet callsInvokedAt(Collection<Integer> indexes) {
         BitSet calls = new BitSet();
-        positions.stream().mapToInt(all::invokedAt).filter(call -> call >= 0).forEach(calls::set);
+        indexes.stream().mapToInt(all::invokedAt).filter(call -> call >= 0).forEach(calls::set);
         return calls;
     }
 
@@ -131,40 +131,41 @@ final class Shrinker {
      * Repairs a selection until the target is the first call to fail. Adds the write that an earlier failing call
      * depends on, or drops that call if there is none. Returns null if the selection cannot be repaired.
      */
-    private @Nullable BitSet explainedUpToTarget(BitSet some, BitSet must) {
-        BitSet kept = (BitSet) some.clone();
+    private @Nullable BitSet repair(BitSet selection, BitSet required) {
+        BitSet kept = (BitSet) selection.clone();
         BitSet dropped = new BitSet();
-        for (int repair = 0; repair < MOST_REPAIRS; repair++) {
-            int unexplained = firstUnexplained(kept);
-            if (unexplained < 0) {
+        for (int attempt = 0; attempt < MAX_REPAIRS; attempt++) {
+            int failingCall = firstFailingCall(kept);
+            if (failingCall < 0) {
                 return null;
             }
-            if (unexplained == target) {
+            if (failingCall == target) {
                 return kept;
             }
-            boolean needed = must.get(unexplained) || all.actionOf(unexplained).effect() != Effect.READS;
-            int source = needed ? lastOffer(unexplained, kept, dropped) : -1;
+            boolean needed =
+                    required.get(failingCall) || all.actionOf(failingCall).effect() != Effect.READS;
+            int source = needed ? lastOffer(failingCall, kept, dropped) : -1;
             if (source >= 0) {
                 kept.set(source);
-            } else if (must.get(unexplained)) {
+            } else if (required.get(failingCall)) {
                 return null;
             } else {
-                kept.clear(unexplained);
-                dropped.set(unexplained);
+                kept.clear(failingCall);
+                dropped.set(failingCall);
             }
         }
         return null;
     }
 
     /** Returns the first call at which the selection fails, or -1 if it is linearizable or exceeds the step limit. */
-    private int firstUnexplained(BitSet kept) {
+    private int firstFailingCall(BitSet kept) {
         int size = kept.cardinality();
         spend(size);
         try {
-            SearchResult answer =
-                    Search.run(all.restricted(kept).compacted(), initial, meter.withSteps(STEPS_A_TRY + 2L * size));
-            return answer.isInvalid() ? all.returnedAt(answer.failing()) : -1;
-        } catch (SpentException e) {
+            SearchResult result = Search.run(
+                    all.restricted(kept).compacted(), initial, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
+            return result.isInvalid() ? all.returnedAt(result.failing()) : -1;
+        } catch (BudgetExceededException e) {
             meter.checkTime();
             return -1;
         }
@@ -188,29 +189,30 @@ final class Shrinker {
      * Returns the states that the target could observe in the selection if they match the whole history exactly, and
      * otherwise an empty set.
      */
-    private Set<Object> everyState(BitSet kept) {
+    private Set<Object> exactStates(BitSet kept) {
         try {
             Set<Object> states = states(kept);
-            if (states.size() > MOST_STATES || !onlyPossible(states)) {
+            if (states.size() > MAX_STATES || !matchesWholeHistory(states)) {
                 return Set.of();
             }
             return states;
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             meter.checkTime();
             return Set.of();
         }
     }
 
     private Set<Object> states(BitSet kept) {
-        Calls some = all.restricted(kept).compacted();
-        return Orders.found(some, some.returnedAt(failing), initial, meter.withSteps(STEPS_A_TRY));
+        Calls selection = all.restricted(kept).compacted();
+        return Linearizations.observed(
+                selection, selection.returnedAt(failing), initial, meter.withSteps(STEPS_PER_ATTEMPT));
     }
 
     /**
      * Returns whether the target could observe exactly these states in the whole history, by replacing it with probe
      * reads.
      */
-    private boolean onlyPossible(Set<Object> states) {
+    private boolean matchesWholeHistory(Set<Object> states) {
         return !possible(new Probe(states, false))
                 && states.stream().allMatch(state -> possible(new Probe(Set.of(state), true)));
     }
@@ -237,7 +239,7 @@ final class Shrinker {
      * Removes as many calls as possible while the target still fails first and, unless {@code states} is empty, can
      * observe the same states.
      */
-    private BitSet fewer(BitSet start, BitSet must, Set<Object> states) {
+    private BitSet minimize(BitSet start, BitSet required, Set<Object> states) {
         BitSet kept = start;
         work = 0;
         try {
@@ -251,10 +253,11 @@ final class Shrinker {
                         proposed.clear(last);
                         last = kept.nextSetBit(last + 1);
                     }
-                    BitSet shown =
-                            shows(proposed, kept, must, states) ? proposed : withoutGroup(call, kept, must, states);
-                    if (shown != null) {
-                        kept = shown;
+                    BitSet reduced = isCounterexample(proposed, kept, required, states)
+                            ? proposed
+                            : withoutGroup(call, kept, required, states);
+                    if (reduced != null) {
+                        kept = reduced;
                         smaller = true;
                     } else if (last < 0) {
                         break;
@@ -267,7 +270,7 @@ final class Shrinker {
                 }
                 chunk = Math.max(1, chunk / 2);
             }
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             return kept; // Still a counterexample, just not minimal.
         }
     }
@@ -276,24 +279,24 @@ final class Shrinker {
      * Tries to remove the call's whole group, because calls such as acquire and release can only be removed together.
      * Returns null if the rest is not a counterexample.
      */
-    private @Nullable BitSet withoutGroup(int call, BitSet kept, BitSet must, Set<Object> states) {
+    private @Nullable BitSet withoutGroup(int call, BitSet kept, BitSet required, Set<Object> states) {
         Object group = all.actionOf(call).group();
         if (group == null) {
             return null;
         }
         BitSet proposed = (BitSet) kept.clone();
         kept.stream().filter(other -> group.equals(all.actionOf(other).group())).forEach(proposed::clear);
-        return shows(proposed, kept, must, states) ? proposed : null;
+        return isCounterexample(proposed, kept, required, states) ? proposed : null;
     }
 
-    private boolean shows(BitSet proposed, BitSet before, BitSet must, Set<Object> states) {
-        proposed.or(must);
-        if (proposed.equals(before) || firstUnexplained(proposed) != target) {
+    private boolean isCounterexample(BitSet proposed, BitSet before, BitSet required, Set<Object> states) {
+        proposed.or(required);
+        if (proposed.equals(before) || firstFailingCall(proposed) != target) {
             return false;
         }
         try {
             return states.isEmpty() || states.equals(states(proposed));
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             meter.checkTime();
             return false;
         }
@@ -302,8 +305,8 @@ final class Shrinker {
     private void spend(int calls) {
         meter.checkTime();
         work += calls;
-        if (work > MOST_WORK) {
-            throw new SpentException("shrinking exceeded its work limit");
+        if (work > MAX_WORK) {
+            throw new BudgetExceededException("shrinking exceeded its work limit");
         }
     }
 }

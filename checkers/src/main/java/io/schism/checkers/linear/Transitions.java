@@ -16,9 +16,9 @@ final class Transitions {
     /** Returned by {@link #next} if the action is illegal in the state. */
     static final int IMPOSSIBLE = -1;
 
-    private static final int NOT_ASKED = Integer.MIN_VALUE;
-    private static final int WIDEST_ROW = 256;
-    private static final long BYTES_A_STATE = 120;
+    private static final int NOT_COMPUTED = Integer.MIN_VALUE;
+    private static final int MAX_ROW_WIDTH = 256;
+    private static final long BYTES_PER_STATE = 120;
 
     private final List<Action> actions;
     private final BudgetMeter meter;
@@ -27,7 +27,7 @@ final class Transitions {
     private final List<int[]> choices = new ArrayList<>();
 
     // With few actions, each state has a dense row. With many, rows would be sparse, so one hash table is used.
-    private final boolean rowed;
+    private final boolean dense;
     private int[][] rows = new int[16][];
     private long[] keys = new long[0];
     private int[] values = new int[0];
@@ -36,8 +36,8 @@ final class Transitions {
     Transitions(List<Action> actions, BudgetMeter meter) {
         this.actions = actions;
         this.meter = meter;
-        this.rowed = actions.size() <= WIDEST_ROW;
-        if (!rowed) {
+        this.dense = actions.size() <= MAX_ROW_WIDTH;
+        if (!dense) {
             keys = new long[1 << 10];
             values = new int[1 << 10];
             Arrays.fill(keys, -1);
@@ -50,7 +50,7 @@ final class Transitions {
         if (known != null) {
             return known;
         }
-        meter.occupy(BYTES_A_STATE + (rowed ? 4L * actions.size() : 0));
+        meter.allocate(BYTES_PER_STATE + (dense ? 4L * actions.size() : 0));
         states.add(state);
         return states.size() - 1;
     }
@@ -70,29 +70,29 @@ final class Transitions {
      * code below {@code IMPOSSIBLE} to pass to {@link #choices}.
      */
     int next(int state, int action) {
-        if (rowed) {
+        if (dense) {
             if (state >= rows.length) {
                 rows = Arrays.copyOf(rows, Math.max(state + 1, rows.length * 2));
             }
             int[] row = rows[state];
             if (row == null) {
                 row = new int[actions.size()];
-                Arrays.fill(row, NOT_ASKED);
+                Arrays.fill(row, NOT_COMPUTED);
                 rows[state] = row;
             }
             int next = row[action];
-            if (next == NOT_ASKED) {
-                next = ask(state, action);
+            if (next == NOT_COMPUTED) {
+                next = compute(state, action);
                 row[action] = next;
             }
             return next;
         }
         long key = (long) state * actions.size() + action;
-        int place = place(key);
-        if (keys[place] == key) {
-            return values[place];
+        int slot = slot(key);
+        if (keys[slot] == key) {
+            return values[slot];
         }
-        int next = ask(state, action);
+        int next = compute(state, action);
         insert(key, next);
         return next;
     }
@@ -102,7 +102,7 @@ final class Transitions {
         return choices.get(-2 - code);
     }
 
-    private int ask(int state, int action) {
+    private int compute(int state, int action) {
         List<Object> after = actions.get(action).after(states.get(state));
         if (after.isEmpty()) {
             return IMPOSSIBLE;
@@ -118,18 +118,18 @@ final class Transitions {
         return -1 - choices.size();
     }
 
-    private int place(long key) {
+    private int slot(long key) {
         int mask = keys.length - 1;
-        int place = (int) ((key * 0x9E3779B97F4A7C15L) >>> 40) & mask;
-        while (keys[place] != -1 && keys[place] != key) {
-            place = (place + 1) & mask;
+        int slot = (int) ((key * 0x9E3779B97F4A7C15L) >>> 40) & mask;
+        while (keys[slot] != -1 && keys[slot] != key) {
+            slot = (slot + 1) & mask;
         }
-        return place;
+        return slot;
     }
 
     private void insert(long key, int value) {
         if (used * 2 >= keys.length) {
-            meter.occupy(12L * keys.length);
+            meter.allocate(12L * keys.length);
             long[] oldKeys = keys;
             int[] oldValues = values;
             keys = new long[oldKeys.length * 2];
@@ -137,15 +137,15 @@ final class Transitions {
             Arrays.fill(keys, -1);
             for (int i = 0; i < oldKeys.length; i++) {
                 if (oldKeys[i] != -1) {
-                    int place = place(oldKeys[i]);
-                    keys[place] = oldKeys[i];
-                    values[place] = oldValues[i];
+                    int slot = slot(oldKeys[i]);
+                    keys[slot] = oldKeys[i];
+                    values[slot] = oldValues[i];
                 }
             }
         }
-        int place = place(key);
-        keys[place] = key;
-        values[place] = value;
+        int slot = slot(key);
+        keys[slot] = key;
+        values[slot] = value;
         used++;
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * memories</i>, SIAM J. Comput. 26(4), 1997, section 4 (known read mapping, chains of read-modify-writes), extended to
  * indeterminate calls.
  *
- * <p><b>Indeterminate calls.</b> Unobserved calls are dropped first ({@link UnseenCalls}). Each value has one writer,
+ * <p><b>Indeterminate calls.</b> Unobserved calls are dropped first ({@link UnobservedCalls}). Each value has one writer,
  * so every remaining indeterminate call wrote an observed value and therefore took effect. It is treated as never
  * returning.
  *
@@ -104,7 +104,7 @@ final class UniqueRegister {
         if (!unique(all, written, numbers.size(), first, true)) {
             return null;
         }
-        Calls calls = UnseenCalls.only(all);
+        Calls calls = UnobservedCalls.drop(all);
         if (!unique(calls, written, numbers.size(), first, false)) {
             return null;
         }
@@ -116,12 +116,12 @@ final class UniqueRegister {
         return known == null ? numbers.size() - 1 : known;
     }
 
-    private static boolean unique(Calls calls, int[] written, int values, int initial, boolean certainOnly) {
+    private static boolean unique(Calls calls, int[] written, int values, int initial, boolean okOnly) {
         boolean[] taken = new boolean[values];
         taken[initial] = true;
         for (int call = 0; call < calls.size(); call++) {
             int value = written[calls.action(call)];
-            if (value == NONE || (certainOnly && !calls.certain(call))) {
+            if (value == NONE || (okOnly && !calls.ok(call))) {
                 continue;
             }
             if (taken[value]) {
@@ -133,14 +133,14 @@ final class UniqueRegister {
     }
 
     private SearchResult check() {
-        int[] contradiction = link();
-        if (contradiction == null) {
-            contradiction = chains();
+        int[] violation = link();
+        if (violation == null) {
+            violation = buildBlocks();
         }
-        if (contradiction == null) {
-            contradiction = order();
+        if (violation == null) {
+            violation = findBlockConflict();
         }
-        return contradiction == null ? SearchResult.valid(blocks) : SearchResult.invalidBecauseOf(calls, contradiction);
+        return violation == null ? SearchResult.valid(blocks) : SearchResult.invalidBecauseOf(calls, violation);
     }
 
     private int @Nullable [] link() {
@@ -172,11 +172,12 @@ final class UniqueRegister {
     }
 
     /** Builds the blocks. Returns the calls involved in a violation within a block, or null if there is none. */
-    private int @Nullable [] chains() {
+    private int @Nullable [] buildBlocks() {
         int inBlocks = 0;
         for (int value = 0; value < writer.length; value++) {
-            boolean begins = value == initial || (writer[value] != NONE && read[calls.action(writer[value])] == NONE);
-            if (!begins) {
+            boolean startsBlock =
+                    value == initial || (writer[value] != NONE && read[calls.action(writer[value])] == NONE);
+            if (!startsBlock) {
                 continue;
             }
             int block = blocks++;
@@ -184,31 +185,31 @@ final class UniqueRegister {
             latest[block] = -1;
             earliestCall[block] = NONE;
             latestCall[block] = NONE;
-            int held = value;
+            int current = value;
             while (true) {
-                if (writer[held] != NONE) {
+                if (writer[current] != NONE) {
                     inBlocks++;
                     int before = latestCall[block];
-                    if (calls.returned(writer[held]) < latest[block]) {
-                        return new int[] {before, writer[held]};
+                    if (calls.returned(writer[current]) < latest[block]) {
+                        return new int[] {before, writer[current]};
                     }
-                    extend(block, writer[held]);
+                    extend(block, writer[current]);
                 }
                 int bound = latest[block];
                 int boundCall = latestCall[block];
-                for (int call = firstRead[held]; call != NONE; call = nextRead[call]) {
+                for (int call = firstRead[current]; call != NONE; call = nextRead[call]) {
                     if (calls.returned(call) < bound) {
                         return new int[] {boundCall, call};
                     }
                     extend(block, call);
                 }
-                if (replacer[held] == NONE) {
+                if (replacer[current] == NONE) {
                     break;
                 }
-                held = written[calls.action(replacer[held])];
+                current = written[calls.action(replacer[current])];
             }
         }
-        return inBlocks == writers() ? null : ring();
+        return inBlocks == writers() ? null : cycle();
     }
 
     private int writers() {
@@ -231,39 +232,39 @@ final class UniqueRegister {
     }
 
     /** Returns a cycle of compare-and-sets. One must exist, because some writer belongs to no block. */
-    private int[] ring() {
+    private int[] cycle() {
         int[] mark = new int[writer.length];
         for (int value = 0; value < writer.length; value++) {
-            int held = value;
+            int current = value;
             // Follow the replaced values backwards until a plain write or a cycle is reached.
-            while (held != initial && mark[held] == 0 && writer[held] != NONE) {
-                mark[held] = value + 1;
-                int before = read[calls.action(writer[held])];
+            while (current != initial && mark[current] == 0 && writer[current] != NONE) {
+                mark[current] = value + 1;
+                int before = read[calls.action(writer[current])];
                 if (before == NONE) {
                     break;
                 }
                 if (mark[before] == value + 1) {
-                    return ringFrom(before);
+                    return cycleFrom(before);
                 }
-                held = before;
+                current = before;
             }
         }
         throw new IllegalStateException("a compare-and-set belongs to neither a block nor a cycle");
     }
 
-    private int[] ringFrom(int value) {
-        int[] ring = new int[writer.length];
+    private int[] cycleFrom(int value) {
+        int[] cycle = new int[writer.length];
         int length = 0;
-        int held = value;
+        int current = value;
         do {
-            ring[length++] = writer[held];
-            held = read[calls.action(writer[held])];
-        } while (held != value);
-        return Arrays.copyOf(ring, length);
+            cycle[length++] = writer[current];
+            current = read[calls.action(writer[current])];
+        } while (current != value);
+        return Arrays.copyOf(cycle, length);
     }
 
     /** Returns the calls of two blocks that must each precede the other, or null if there are none. */
-    private int @Nullable [] order() {
+    private int @Nullable [] findBlockConflict() {
         long[] forward = new long[blocks];
         int count = 0;
         for (int block = 0; block < blocks; block++) {
@@ -282,8 +283,8 @@ final class UniqueRegister {
             if (earliest[block] < latest[block]) {
                 continue;
             }
-            int place = Arrays.binarySearch(forward, (long) latest[block] << 32);
-            int before = place >= 0 ? place - 1 : -place - 2;
+            int slot = Arrays.binarySearch(forward, (long) latest[block] << 32);
+            int before = slot >= 0 ? slot - 1 : -slot - 2;
             if (before >= 0 && earliest[block] < latest[(int) forward[before]]) {
                 return conflict((int) forward[before], block);
             }

@@ -3,8 +3,8 @@ package io.schism.checkers.liveness;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.time.Duration;
@@ -85,7 +85,7 @@ public final class Liveness implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         Progress progress = new Progress(history);
-        Findings findings = new Findings(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME);
         if (guaranteed) {
             if (!progress.timed()) {
                 return CheckResult.unknown(NAME, "some operations have no time, so stalls cannot be measured");
@@ -124,7 +124,7 @@ public final class Liveness implements Checker {
                 .findFirst();
     }
 
-    private static void report(String what, Stall stall, Findings findings) {
+    private static void report(String what, Stall stall, ViolationCollector findings) {
         List<Operation> shown = Stream.of(
                         stall.failures().get(0),
                         stall.failures().get(stall.failures().size() - 1))

@@ -1,10 +1,10 @@
 package io.schism.checkers.lock;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ public final class Fencing implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME, budget);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Map<@Nullable Object, Tokens> acquired = new HashMap<>();
         Map<@Nullable Object, Tokens> accepted = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {
@@ -47,25 +47,25 @@ public final class Fencing implements Checker {
             Tokens tokens = (acquire ? acquired : accepted)
                     .computeIfAbsent(operation.key(), key -> new Tokens(history, findings, acquire));
             if (operation.type() == Operation.Type.INVOKE) {
-                tokens.begins(i);
+                tokens.onInvoke(i);
                 continue;
             }
             Long token = operation.type() == Operation.Type.OK ? token(operation) : null;
-            tokens.ends(i, token);
+            tokens.onComplete(i, token);
             if (token == null && acquire && operation.type() == Operation.Type.OK) {
-                findings.unfit(operation, "it has no fencing token; record it as the value");
+                findings.malformed(operation, "it has no fencing token; record it as the value");
             }
         }
-        long handedOut = acquired.values().stream().mapToLong(Tokens::count).sum();
+        long issued = acquired.values().stream().mapToLong(Tokens::count).sum();
         long uses = accepted.values().stream().mapToLong(Tokens::count).sum();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("tokens", handedOut);
+        details.put("tokens", issued);
         details.put("accepted", uses);
         return findings.result(
                 details,
-                handedOut + uses == 0 ? "no operation has a fencing token" : null,
-                Amounts.count(handedOut, "token") + " issued in order, and no stale token in "
-                        + Amounts.count(uses, "accepted operation"));
+                issued + uses == 0 ? "no operation has a fencing token" : null,
+                Formats.count(issued, "token") + " issued in order, and no stale token in "
+                        + Formats.count(uses, "accepted operation"));
     }
 
     private static @Nullable Long token(Operation operation) {
@@ -81,70 +81,70 @@ public final class Fencing implements Checker {
      */
     private static final class Tokens {
         private final History history;
-        private final Findings findings;
-        private final boolean handedOut;
+        private final ViolationCollector findings;
+        private final boolean issued;
         private final Map<Long, Integer> firstWith = new HashMap<>();
-        private final Map<Integer, Integer> highestWhenBegun = new HashMap<>();
+        private final Map<Integer, Integer> highestAtInvocation = new HashMap<>();
         private int highest = History.NONE;
         private long count;
 
         /**
-         * @param handedOut whether a lock issued these tokens, in which case they must be unique
+         * @param issued whether a lock issued these tokens, in which case they must be unique
          */
-        Tokens(History history, Findings findings, boolean handedOut) {
+        Tokens(History history, ViolationCollector findings, boolean issued) {
             this.history = history;
             this.findings = findings;
-            this.handedOut = handedOut;
+            this.issued = issued;
         }
 
         long count() {
             return count;
         }
 
-        void begins(int position) {
-            highestWhenBegun.put(history.get(position).process(), highest);
+        void onInvoke(int index) {
+            highestAtInvocation.put(history.get(index).process(), highest);
         }
 
-        void ends(int position, @Nullable Long token) {
-            Integer before = highestWhenBegun.remove(history.get(position).process());
+        void onComplete(int index, @Nullable Long token) {
+            Integer before = highestAtInvocation.remove(history.get(index).process());
             if (token == null) {
                 return;
             }
             count++;
-            Integer twin = firstWith.putIfAbsent(token, position);
-            if (handedOut && twin != null) {
-                add("token-reused", "Fencing token reused", position, twin);
+            Integer duplicate = firstWith.putIfAbsent(token, index);
+            if (issued && duplicate != null) {
+                add("token-reused", "Fencing token reused", index, duplicate);
             } else if (before != null && before != History.NONE && token < tokenAt(before)) {
-                if (handedOut) {
-                    add("token-decreased", "Fencing token decreased", position, before);
+                if (issued) {
+                    add("token-decreased", "Fencing token decreased", index, before);
                 } else {
-                    add("stale-token-accepted", "Stale fencing token accepted", position, before);
+                    add("stale-token-accepted", "Stale fencing token accepted", index, before);
                 }
             }
             if (highest == History.NONE || token > tokenAt(highest)) {
-                highest = position;
+                highest = index;
             }
         }
 
-        private long tokenAt(int position) {
-            Long token = token(history.get(position));
+        private long tokenAt(int index) {
+            Long token = token(history.get(index));
             return token == null ? Long.MIN_VALUE : token;
         }
 
-        private void add(String title, String anomaly, int position, int earlier) {
+        private void add(String title, String anomaly, int index, int earlier) {
             Operation previous = history.get(earlier);
-            Operation operation = history.get(position);
+            Operation operation = history.get(index);
             findings.add(
                     title,
-                    anomaly + ": " + operation.describeProcess() + (handedOut ? " acquired" : " used") + " token "
-                            + tokenAt(position)
-                            + Amounts.at(operation.time()) + ", but " + previous.describeProcess() + " had already"
-                            + (handedOut ? " acquired" : " used") + " token " + tokenAt(earlier)
-                            + Amounts.at(previous.time()),
+                    anomaly + ": " + operation.describeProcess() + (issued ? " acquired" : " used") + " token "
+                            + tokenAt(index)
+                            + Formats.at(operation.time()) + ", but " + previous.describeProcess() + " had already"
+                            + (issued ? " acquired" : " used") + " token " + tokenAt(earlier)
+                            + Formats.at(previous.time()),
                     List.of(
                             history.get(history.pairOf(earlier)),
                             history.get(earlier),
-                            history.get(history.pairOf(position)),
+                            history.get(history.pairOf(index)),
                             operation),
                     Map.of());
         }

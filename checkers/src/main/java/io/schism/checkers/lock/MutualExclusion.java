@@ -1,10 +1,10 @@
 package io.schism.checkers.lock;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class MutualExclusion implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME, budget);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         List<Hold> holds = holds(history);
         Map<@Nullable Object, List<Hold>> current = new HashMap<>();
         for (Hold hold : holds) {
@@ -47,8 +47,8 @@ public final class MutualExclusion implements Checker {
                 if (other.process() != hold.process()) {
                     findings.add(
                             "lock-held-twice",
-                            contradiction(history, other, hold),
-                            shown(history, other, hold),
+                            message(history, other, hold),
+                            evidence(history, other, hold),
                             Map.of("failing", history.get(hold.start()).index()));
                 }
             }
@@ -60,7 +60,7 @@ public final class MutualExclusion implements Checker {
         return findings.result(
                 details,
                 holds.isEmpty() ? "no lock was acquired" : null,
-                "no overlap between holders in " + Amounts.count(holds.size(), "lock acquisition"));
+                "no overlap between holders in " + Formats.count(holds.size(), "lock acquisition"));
     }
 
     /**
@@ -75,7 +75,7 @@ public final class MutualExclusion implements Checker {
     private static List<Hold> holds(History history) {
         List<Hold> holds = new ArrayList<>();
         Map<Holder, Integer> open = new HashMap<>();
-        Map<Integer, Integer> lastHeard = new HashMap<>();
+        Map<Integer, Integer> lastCompletion = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             if (!operation.ofClient()) {
@@ -94,27 +94,27 @@ public final class MutualExclusion implements Checker {
                 open.put(holder, i);
             }
             if (operation.type() == Operation.Type.OK || operation.type() == Operation.Type.FAIL) {
-                lastHeard.put(operation.process(), i);
+                lastCompletion.put(operation.process(), i);
             }
         }
         open.forEach((holder, start) -> holds.add(
-                new Hold(holder.key(), holder.process(), start, lastHeard.getOrDefault(holder.process(), start))));
+                new Hold(holder.key(), holder.process(), start, lastCompletion.getOrDefault(holder.process(), start))));
         holds.sort(Comparator.comparingInt(Hold::start));
         return holds;
     }
 
-    private static String contradiction(History history, Hold first, Hold second) {
+    private static String message(History history, Hold first, Hold second) {
         Operation acquire = history.get(second.start());
         return "Lock held twice: " + acquire.describeProcess() + " acquired "
-                + (second.key() == null ? "the lock" : "lock " + second.key()) + Amounts.at(acquire.time())
+                + (second.key() == null ? "the lock" : "lock " + second.key()) + Formats.at(acquire.time())
                 + ", while " + history.get(first.start()).describeProcess() + " still held it";
     }
 
-    private static List<Operation> shown(History history, Hold first, Hold second) {
-        int[] positions = {
+    private static List<Operation> evidence(History history, Hold first, Hold second) {
+        int[] indexes = {
             history.pairOf(first.start()), first.start(), first.end(), history.pairOf(second.start()), second.start()
         };
-        return Arrays.stream(positions).mapToObj(history::get).toList();
+        return Arrays.stream(indexes).mapToObj(history::get).toList();
     }
 
     private record Holder(@Nullable Object key, int process) {}

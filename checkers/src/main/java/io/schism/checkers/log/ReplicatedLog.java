@@ -1,10 +1,10 @@
 package io.schism.checkers.log;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -53,11 +53,11 @@ public final class ReplicatedLog implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME);
         Logs logs = new Logs(history, findings);
-        logs.fill();
-        logs.follow();
-        logs.cycles();
+        logs.collectOffsets();
+        logs.checkProcessOrder();
+        logs.checkCycles();
         long lost = logs.lost();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("acknowledged", logs.acknowledged);
@@ -71,10 +71,10 @@ public final class ReplicatedLog implements Checker {
                         : logs.polled == 0
                                 ? "no message was polled"
                                 : logs.unread > 0
-                                        ? Amounts.count(logs.unread, "acknowledged message")
+                                        ? Formats.count(logs.unread, "acknowledged message")
                                                 + " never appeared in a poll, but no later read reached the end of the logs"
                                         : null,
-                Amounts.count(logs.acknowledged, "acknowledged message") + " polled in order, none lost");
+                Formats.count(logs.acknowledged, "acknowledged message") + " polled in order, none lost");
     }
 
     /** A message in the log of one key. */
@@ -86,16 +86,16 @@ public final class ReplicatedLog implements Checker {
     }
 
     /** The offset that a poll reached, and the history index of that poll. */
-    private record Reached(long offset, int at) {}
+    private record Reached(long offset, int index) {}
 
     /** A message, and the history index of the operation that returned it. */
-    private record Seen(Message message, int at) {}
+    private record Seen(Message message, int index) {}
 
     private final class Logs {
         private final History history;
-        private final Findings findings;
+        private final ViolationCollector findings;
         private final Map<Object, TreeMap<Long, Seen>> offsets = new HashMap<>();
-        private final Map<Message, Long> places = new HashMap<>();
+        private final Map<Message, Long> offsetByMessage = new HashMap<>();
         private final Map<Message, Integer> sent = new HashMap<>();
         private final Map<Message, Integer> read = new HashMap<>();
         /** Maps each message to the highest offset of its log that had been polled when it was sent. */
@@ -106,64 +106,64 @@ public final class ReplicatedLog implements Checker {
          * Maps each process to the history index at which it started a full read that has not yet reached the end of
          * the logs.
          */
-        private final Map<Integer, Integer> reading = new HashMap<>();
+        private final Map<Integer, Integer> pendingFullReads = new HashMap<>();
         /** The history index at which the latest completed full read started. */
-        private int wholeReading = History.NONE;
+        private int lastFullRead = History.NONE;
 
         private long acknowledged;
         private long polled;
         private long unread;
 
-        Logs(History history, Findings findings) {
+        Logs(History history, ViolationCollector findings) {
             this.history = history;
             this.findings = findings;
         }
 
         /** Builds the mapping between offsets and messages from all responses. */
-        void fill() {
+        void collectOffsets() {
             for (int i = 0; i < history.size(); i++) {
                 Operation operation = history.get(i);
                 if (!operation.ofClient()) {
                     continue;
                 }
                 if (operation.f().equals("assign") && operation.type() == Operation.Type.OK) {
-                    reading.remove(operation.process());
+                    pendingFullReads.remove(operation.process());
                     if (operation.value() instanceof String) {
-                        reading.put(operation.process(), i);
+                        pendingFullReads.put(operation.process(), i);
                     }
                 } else if (operation.f().equals("send")) {
                     send(i, operation);
                 } else if (operation.f().equals("poll") && operation.type() == Operation.Type.OK) {
-                    int at = i;
+                    int index = i;
                     Map<Object, List<List<?>>> logs = polled(operation);
-                    Integer from = reading.get(operation.process());
+                    Integer from = pendingFullReads.get(operation.process());
                     if (from != null && logs.values().stream().allMatch(List::isEmpty)) {
-                        wholeReading = Math.max(wholeReading, from);
-                        reading.remove(operation.process());
+                        lastFullRead = Math.max(lastFullRead, from);
+                        pendingFullReads.remove(operation.process());
                     }
                     logs.forEach((key, entries) -> entries.forEach(entry -> {
                         polled++;
                         Message message = new Message(key, entry.get(1));
                         furthest.merge(
                                 key,
-                                new Reached((Long) entry.get(0), at),
+                                new Reached((Long) entry.get(0), index),
                                 (old, now) -> now.offset() > old.offset() ? now : old);
-                        read.putIfAbsent(message, at);
-                        place(message, (Long) entry.get(0), at);
+                        read.putIfAbsent(message, index);
+                        recordOffset(message, (Long) entry.get(0), index);
                     }));
                 }
             }
         }
 
-        private void send(int at, Operation operation) {
+        private void send(int index, Operation operation) {
             List<?> value = operation.value() instanceof List<?> list ? list : List.of();
             if (value.size() != 2 || value.get(0) == null) {
-                findings.unfit(operation, "a send needs a key and a message");
+                findings.malformed(operation, "a send needs a key and a message");
                 return;
             }
             if (operation.type() == Operation.Type.INVOKE) {
                 Message message = new Message(value.get(0), value.get(1));
-                sent.put(message, at);
+                sent.put(message, index);
                 Reached reached = furthest.get(message.key());
                 if (reached != null) {
                     readBefore.put(message, reached);
@@ -172,35 +172,36 @@ public final class ReplicatedLog implements Checker {
                     && value.get(1) instanceof List<?> entry
                     && entry.get(0) instanceof Long offset) {
                 acknowledged++;
-                place(new Message(value.get(0), entry.get(1)), offset, at);
+                recordOffset(new Message(value.get(0), entry.get(1)), offset, index);
             }
         }
 
-        private void place(Message message, Long offset, int at) {
+        private void recordOffset(Message message, Long offset, int index) {
             Seen before = offsets.computeIfAbsent(message.key(), key -> new TreeMap<>())
-                    .putIfAbsent(offset, new Seen(message, at));
+                    .putIfAbsent(offset, new Seen(message, index));
             if (before != null && !before.message().equals(message)) {
                 findings.add(
                         "inconsistent-offsets",
-                        "Inconsistent offsets: " + who(at) + " observed " + message + " at offset " + offset + when(at)
-                                + ", but " + who(before.at()) + " observed " + before.message() + " there",
-                        shown(before.at(), at),
+                        "Inconsistent offsets: " + process(index) + " observed " + message + " at offset " + offset
+                                + when(index) + ", but " + process(before.index()) + " observed " + before.message()
+                                + " there",
+                        evidence(before.index(), index),
                         Map.of("offset", offset));
             }
-            Long elsewhere = places.putIfAbsent(message, offset);
-            if (elsewhere != null && !elsewhere.equals(offset)) {
+            Long otherOffset = offsetByMessage.putIfAbsent(message, offset);
+            if (otherOffset != null && !otherOffset.equals(offset)) {
                 findings.add(
                         "duplicate",
-                        "Duplicate message: " + who(at) + " observed " + message + " at offset " + offset + when(at)
-                                + ", but it is also at offset " + elsewhere,
-                        shown(at),
+                        "Duplicate message: " + process(index) + " observed " + message + " at offset " + offset
+                                + when(index) + ", but it is also at offset " + otherOffset,
+                        evidence(index),
                         Map.of("offset", offset));
             }
         }
 
         /** Checks the order of each process's sends and polls. */
-        void follow() {
-            Map<Integer, Map<Object, Long>> positions = new HashMap<>();
+        void checkProcessOrder() {
+            Map<Integer, Map<Object, Long>> pollOffsets = new HashMap<>();
             Map<Integer, Map<Object, Long>> sends = new HashMap<>();
             for (int i = 0; i < history.size(); i++) {
                 Operation operation = history.get(i);
@@ -208,11 +209,12 @@ public final class ReplicatedLog implements Checker {
                     continue;
                 }
                 switch (operation.f()) {
-                    case "assign" -> positions.remove(operation.process());
+                    case "assign" -> pollOffsets.remove(operation.process());
                     case "send" ->
-                        ownOrder(i, operation, sends.computeIfAbsent(operation.process(), p -> new HashMap<>()));
+                        checkSendOrder(i, operation, sends.computeIfAbsent(operation.process(), p -> new HashMap<>()));
                     case "poll" ->
-                        order(i, operation, positions.computeIfAbsent(operation.process(), p -> new HashMap<>()));
+                        checkPollOrder(
+                                i, operation, pollOffsets.computeIfAbsent(operation.process(), p -> new HashMap<>()));
                     default -> {
                         // Other operations, such as commits, have no ordering guarantee.
                     }
@@ -220,7 +222,7 @@ public final class ReplicatedLog implements Checker {
             }
         }
 
-        private void ownOrder(int at, Operation send, Map<Object, Long> last) {
+        private void checkSendOrder(int index, Operation send, Map<Object, Long> last) {
             if (send.value() instanceof List<?> value
                     && value.get(1) instanceof List<?> entry
                     && entry.get(0) instanceof Long offset) {
@@ -228,15 +230,15 @@ public final class ReplicatedLog implements Checker {
                 if (before != null && offset <= before) {
                     findings.add(
                             "nonmonotonic-send",
-                            "Non-monotonic send: " + who(at) + " received offset " + offset + " for key " + value.get(0)
-                                    + when(at) + ", but its previous send had offset " + before,
-                            shown(at),
+                            "Non-monotonic send: " + process(index) + " received offset " + offset + " for key "
+                                    + value.get(0) + when(index) + ", but its previous send had offset " + before,
+                            evidence(index),
                             Map.of("offset", offset));
                 }
             }
         }
 
-        private void order(int at, Operation poll, Map<Object, Long> last) {
+        private void checkPollOrder(int index, Operation poll, Map<Object, Long> last) {
             polled(poll).forEach((key, entries) -> {
                 for (List<?> entry : entries) {
                     Long offset = (Long) entry.get(0);
@@ -249,17 +251,18 @@ public final class ReplicatedLog implements Checker {
                     if (offset <= before) {
                         findings.add(
                                 "nonmonotonic-poll",
-                                "Non-monotonic poll: " + who(at) + " polled offset " + offset + " of key " + key
-                                        + " after offset " + before + when(at),
-                                shown(at),
+                                "Non-monotonic poll: " + process(index) + " polled offset " + offset + " of key " + key
+                                        + " after offset " + before + when(index),
+                                evidence(index),
                                 Map.of("offset", offset));
                     } else if (next != null && next.getKey() < offset) {
                         findings.add(
                                 "poll-skip",
-                                "Poll skip: " + who(at) + " went from offset " + before + " of key " + key + " to "
-                                        + offset + when(at) + ", skipping "
+                                "Poll skip: " + process(index) + " went from offset " + before + " of key " + key
+                                        + " to "
+                                        + offset + when(index) + ", skipping "
                                         + next.getValue().message() + " at offset " + next.getKey(),
-                                shown(next.getValue().at(), at),
+                                evidence(next.getValue().index(), index),
                                 Map.of("offset", next.getKey()));
                     }
                 }
@@ -267,18 +270,20 @@ public final class ReplicatedLog implements Checker {
         }
 
         /** Finds messages whose offset a consumer had already passed, or read, before they were sent. */
-        void cycles() {
+        void checkCycles() {
             readBefore.forEach((message, reached) -> {
-                Long offset = places.get(message);
+                Long offset = offsetByMessage.get(message);
                 if (offset != null && offset <= reached.offset()) {
-                    int begun = sent.getOrDefault(message, reached.at());
-                    int end = history.pairOf(begun);
+                    int sendIndex = sent.getOrDefault(message, reached.index());
+                    int end = history.pairOf(sendIndex);
                     findings.add(
                             "G1c-realtime",
-                            "G1c-realtime: " + who(reached.at()) + " had polled key " + message.key() + " up to offset "
-                                    + reached.offset() + " before " + who(begun) + " sent " + message + when(begun)
+                            "G1c-realtime: " + process(reached.index()) + " had polled key " + message.key()
+                                    + " up to offset "
+                                    + reached.offset() + " before " + process(sendIndex) + " sent " + message
+                                    + when(sendIndex)
                                     + ", but that message has offset " + offset,
-                            end == History.NONE ? shown(reached.at()) : shown(reached.at(), end),
+                            end == History.NONE ? evidence(reached.index()) : evidence(reached.index(), end),
                             Map.of("offset", offset));
                 }
             });
@@ -293,45 +298,48 @@ public final class ReplicatedLog implements Checker {
                         ? Operation.Type.INFO
                         : history.get(end).type();
                 Integer reader = read.get(each.getKey());
-                if (outcome == Operation.Type.OK && reader == null && (wholeReading < end || !reading.isEmpty())) {
+                if (outcome == Operation.Type.OK
+                        && reader == null
+                        && (lastFullRead < end || !pendingFullReads.isEmpty())) {
                     unread++;
                 } else if (outcome == Operation.Type.OK && reader == null) {
                     lost++;
                     findings.add(
                             "lost-write",
-                            "Lost write: " + each.getKey() + " from " + who(end) + " was acknowledged with offset "
-                                    + places.get(each.getKey()) + when(end) + ", but no poll returned it",
-                            shown(end),
+                            "Lost write: " + each.getKey() + " from " + process(end) + " was acknowledged with offset "
+                                    + offsetByMessage.get(each.getKey()) + when(end) + ", but no poll returned it",
+                            evidence(end),
                             Map.of());
                 } else if (outcome == Operation.Type.FAIL && reader != null) {
                     findings.add(
                             "aborted-read",
-                            "Aborted read: " + who(reader) + " polled " + each.getKey() + when(reader)
-                                    + ", but its send by " + who(end) + " had failed",
-                            shown(end, reader),
+                            "Aborted read: " + process(reader) + " polled " + each.getKey() + when(reader)
+                                    + ", but its send by " + process(end) + " had failed",
+                            evidence(end, reader),
                             Map.of());
                 }
             }
             return lost;
         }
 
-        private String who(int at) {
-            return history.get(at).describeProcess();
+        private String process(int index) {
+            return history.get(index).describeProcess();
         }
 
-        private String when(int at) {
-            return Amounts.at(history.get(at).time());
+        private String when(int index) {
+            return Formats.at(history.get(index).time());
         }
 
         /** Returns these completions with their invocations. Poll results are omitted, because they can be very long. */
-        private List<Operation> shown(int... ends) {
-            List<Operation> shown = new ArrayList<>();
+        private List<Operation> evidence(int... ends) {
+            List<Operation> evidence = new ArrayList<>();
             for (int end : ends) {
                 Operation operation = history.get(end);
-                shown.add(history.get(history.pairOf(end)));
-                shown.add(operation.f().equals("poll") ? operation.withKeyAndValue(operation.key(), null) : operation);
+                evidence.add(history.get(history.pairOf(end)));
+                evidence.add(
+                        operation.f().equals("poll") ? operation.withKeyAndValue(operation.key(), null) : operation);
             }
-            return shown;
+            return evidence;
         }
 
         /** Returns the entries of a poll, by key. */
@@ -344,7 +352,7 @@ public final class ReplicatedLog implements Checker {
                         if (entry instanceof List<?> pair && pair.size() == 2 && pair.get(0) instanceof Long) {
                             of.add(pair);
                         } else {
-                            findings.unfit(poll, "a poll must return [offset, message] pairs");
+                            findings.malformed(poll, "a poll must return [offset, message] pairs");
                         }
                     }
                     entries.put(key, of);

@@ -22,7 +22,7 @@ public interface Action {
      * Returns why the response is illegal in every state, or null if it may be legal. The text is a clause that follows
      * "but" in the violation message, such as {@code "a set cannot contain 1 twice"}.
      */
-    default @Nullable String impossible() {
+    default @Nullable String impossibleReason() {
         return null;
     }
 
@@ -49,7 +49,7 @@ public interface Action {
      * Returns false only if this call is illegal in the given state and in every state reachable from it, for example
      * because it returned an older version.
      */
-    default boolean canStillHappen(Object state) {
+    default boolean isStillPossible(Object state) {
         return true;
     }
 
@@ -57,7 +57,7 @@ public interface Action {
      * Returns an equivalent action for the case that no other call needs what this one offers, with the offered value
      * made anonymous. Calls that differ only in unobserved values then become equal, which reduces the search.
      */
-    default Action unseen() {
+    default Action anonymous() {
         return this;
     }
 

@@ -56,7 +56,7 @@ public sealed interface BagAction extends Action {
     }
 
     /** An indeterminate dequeue, which removes any one element. */
-    record Lost() implements BagAction {
+    record IndeterminateDequeue() implements BagAction {
         @Override
         public List<Object> after(Object state) {
             return ((Map<?, ?>) state)
@@ -69,10 +69,10 @@ public sealed interface BagAction extends Action {
         }
     }
 
-    private static Object with(Object state, Object element, int more) {
-        Map<Object, Integer> now = new HashMap<>();
-        ((Map<?, ?>) state).forEach((each, count) -> now.put(each, (Integer) count));
-        now.merge(element, more, (before, change) -> before + change == 0 ? null : before + change);
-        return now;
+    private static Object with(Object state, Object element, int delta) {
+        Map<Object, Integer> next = new HashMap<>();
+        ((Map<?, ?>) state).forEach((each, count) -> next.put(each, (Integer) count));
+        next.merge(element, delta, (before, change) -> before + change == 0 ? null : before + change);
+        return next;
     }
 }

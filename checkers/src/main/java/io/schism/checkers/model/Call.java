@@ -27,27 +27,27 @@ public record Call(
     }
 
     /** Returns whether a value read by this call carries no information, so that it matches every state. */
-    public boolean silent(@Nullable Object read) {
+    public boolean isUninformative(@Nullable Object read) {
         return !completed || (read == null && nullRead == NullRead.ANY);
     }
 
     /** Returns the value as an integer. Fractions are rejected, because rounding could hide an incorrect response. */
-    long integer(Model model, @Nullable Object value, String wanted) {
+    long integer(Model model, @Nullable Object value, String expected) {
         if (value instanceof Long number) {
             return number;
         }
-        throw misshapen(model, value, wanted);
+        throw malformed(model, value, expected);
     }
 
     /** Returns the exception for a function that the model does not support. */
-    NotInModelException unknownTo(Model model, String known) {
+    NotInModelException unsupported(Model model, String supported) {
         return new NotInModelException(
-                "model " + model.name() + " does not support \"" + f + "\"; it supports " + known);
+                "model " + model.name() + " does not support \"" + f + "\"; it supports " + supported);
     }
 
     /** Returns the exception for a value that does not have the shape the model expects. */
-    NotInModelException misshapen(Model model, @Nullable Object value, String wanted) {
+    NotInModelException malformed(Model model, @Nullable Object value, String expected) {
         return new NotInModelException(
-                "invalid value " + value + " of \"" + f + "\" for model " + model.name() + "; expected " + wanted);
+                "invalid value " + value + " of \"" + f + "\" for model " + model.name() + "; expected " + expected);
     }
 }

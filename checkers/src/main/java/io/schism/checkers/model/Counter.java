@@ -37,14 +37,16 @@ final class Counter implements Model {
     }
 
     @Override
-    public @Nullable Action understand(Call call) {
+    public @Nullable Action toAction(Call call) {
         return switch (call.f()) {
             case "read" ->
-                call.silent(call.result()) ? null : new Read(call.result() == null ? (Object) 0L : call.result());
+                call.isUninformative(call.result())
+                        ? null
+                        : new Read(call.result() == null ? (Object) 0L : call.result());
             case "add" -> new Add(call.argument() == null ? 1 : integer(call, call.argument()), null);
             case "add-and-get" ->
                 new Add(integer(call, call.argument()), call.completed() ? integer(call, call.result()) : null);
-            default -> throw call.unknownTo(this, "read, add and add-and-get");
+            default -> throw call.unsupported(this, "read, add and add-and-get");
         };
     }
 
@@ -56,8 +58,8 @@ final class Counter implements Model {
     record Add(long amount, @Nullable Long total) implements Action {
         @Override
         public List<Object> after(Object state) {
-            long now = (Long) state + amount;
-            return total == null || total == now ? List.of(now) : List.of();
+            long next = (Long) state + amount;
+            return total == null || total == next ? List.of(next) : List.of();
         }
     }
 

@@ -39,11 +39,11 @@ final class FencingLock implements Model {
     }
 
     @Override
-    public Action understand(Call call) {
+    public Action toAction(Call call) {
         return switch (call.f()) {
             case "acquire" -> acquire(call);
             case "release" -> new Release(call.process());
-            default -> throw call.unknownTo(this, "acquire and release");
+            default -> throw call.unsupported(this, "acquire and release");
         };
     }
 
@@ -55,10 +55,10 @@ final class FencingLock implements Model {
     }
 
     @Override
-    public Object show(Object state) {
-        State shown = (State) state;
-        return (shown.owner == FREE ? "free" : "held by process " + shown.owner)
-                + (shown.token == Long.MIN_VALUE ? "" : ", next token above " + shown.token);
+    public Object toJson(Object state) {
+        State lock = (State) state;
+        return (lock.owner == FREE ? "free" : "held by process " + lock.owner)
+                + (lock.token == Long.MIN_VALUE ? "" : ", next token above " + lock.token);
     }
 
     /** The current owner and the last token issued. */
@@ -81,7 +81,7 @@ final class FencingLock implements Model {
         }
 
         @Override
-        public boolean canStillHappen(Object state) {
+        public boolean isStillPossible(Object state) {
             return token == null || token > ((State) state).token;
         }
 

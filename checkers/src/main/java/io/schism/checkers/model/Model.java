@@ -39,10 +39,10 @@ public interface Model {
      * @return null if the call neither observes nor changes the state, such as an indeterminate read
      * @throws NotInModelException if the function is unsupported or the value is malformed
      */
-    @Nullable Action understand(Call call);
+    @Nullable Action toAction(Call call);
 
     /**
-     * Formats an argument, a result or a {@linkplain #show shown} state for a violation message. Returns null, the
+     * Formats an argument, a result or a {@linkplain #toJson shown} state for a violation message. Returns null, the
      * default, to print it as a literal.
      */
     default @Nullable String describe(@Nullable Object value) {
@@ -50,7 +50,7 @@ public interface Model {
     }
 
     /** Converts a state to a JSON value for the evidence. */
-    default @Nullable Object show(Object state) {
+    default @Nullable Object toJson(Object state) {
         if (state instanceof Optional<?> optional) {
             return optional.orElse(null);
         }

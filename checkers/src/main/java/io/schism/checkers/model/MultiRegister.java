@@ -36,66 +36,66 @@ final class MultiRegister implements Model {
     public Object initial(@Nullable Object value) {
         Map<Object, Object> state = new HashMap<>();
         if (value instanceof Map<?, ?> map) {
-            map.forEach((register, held) -> put(state, register, held));
+            map.forEach((register, initialValue) -> put(state, register, initialValue));
             return Map.copyOf(state);
         }
         if (value instanceof List<?> pairs) {
             for (Object each : pairs) {
                 if (!(each instanceof List<?> pair) || pair.size() != 2 || pair.get(0) == null) {
-                    throw misfit(value);
+                    throw invalidInitialState(value);
                 }
                 put(state, pair.get(0), pair.get(1));
             }
             return Map.copyOf(state);
         }
         if (value != null) {
-            throw misfit(value);
+            throw invalidInitialState(value);
         }
         return Map.of();
     }
 
-    private static NotInModelException misfit(Object value) {
+    private static NotInModelException invalidInitialState(Object value) {
         return new NotInModelException("invalid initial state " + value
                 + " for model multi-register; expected an object or a list of [register, value]");
     }
 
     @Override
-    public @Nullable Action understand(Call call) {
+    public @Nullable Action toAction(Call call) {
         switch (call.f()) {
             case "txn", "read", "write" -> {}
-            default -> throw call.unknownTo(this, "txn, read and write");
+            default -> throw call.unsupported(this, "txn, read and write");
         }
         Object source = call.completed() && call.result() != null ? call.result() : call.argument();
         if (!(source instanceof List<?> list)) {
-            throw call.misshapen(this, source, "a list of [f, register, value]");
+            throw call.malformed(this, source, "a list of [f, register, value]");
         }
-        if (call.argument() instanceof List<?> asked && asked.size() != list.size()) {
-            throw call.misshapen(this, source, "as many micro-operations as in the invocation");
+        if (call.argument() instanceof List<?> requestSteps && requestSteps.size() != list.size()) {
+            throw call.malformed(this, source, "as many micro-operations as in the invocation");
         }
         List<Step> steps = new ArrayList<>(list.size());
         for (Object each : list) {
             if (!(each instanceof List<?> step) || step.size() != 3 || step.get(0) == null || step.get(1) == null) {
-                throw call.misshapen(this, each, "[f, register, value]");
+                throw call.malformed(this, each, "[f, register, value]");
             }
             Object register = Objects.requireNonNull(step.get(1));
             switch (String.valueOf(step.get(0))) {
                 case "r", "read" -> {
-                    if (!call.silent(step.get(2))) {
+                    if (!call.isUninformative(step.get(2))) {
                         steps.add(new Step(false, register, Optional.ofNullable(step.get(2))));
                     }
                 }
                 case "w", "write" -> steps.add(new Step(true, register, Optional.ofNullable(step.get(2))));
-                default -> throw call.misshapen(this, each, "[\"r\" or \"w\", register, value]");
+                default -> throw call.malformed(this, each, "[\"r\" or \"w\", register, value]");
             }
         }
         return steps.isEmpty() ? null : new Transaction(List.copyOf(steps));
     }
 
     @Override
-    public Object show(Object state) {
-        Map<String, @Nullable Object> shown = new TreeMap<>();
-        ((Map<?, ?>) state).forEach((register, value) -> shown.put(String.valueOf(register), value));
-        return shown;
+    public Object toJson(Object state) {
+        Map<String, @Nullable Object> json = new TreeMap<>();
+        ((Map<?, ?>) state).forEach((register, value) -> json.put(String.valueOf(register), value));
+        return json;
     }
 
     private static void put(Map<Object, Object> state, @Nullable Object register, @Nullable Object value) {
@@ -116,17 +116,17 @@ final class MultiRegister implements Model {
         public List<Object> after(Object state) {
             @SuppressWarnings("unchecked") // initial() makes every state such a map
             Map<Object, Object> before = (Map<Object, Object>) state;
-            Map<Object, Object> now = new HashMap<>(before);
+            Map<Object, Object> next = new HashMap<>(before);
             for (Step step : steps) {
                 if (step.writes()) {
-                    put(now, step.register(), step.value().orElse(null));
+                    put(next, step.register(), step.value().orElse(null));
                     continue;
                 }
-                if (!Optional.ofNullable(now.get(step.register())).equals(step.value())) {
+                if (!Optional.ofNullable(next.get(step.register())).equals(step.value())) {
                     return List.of();
                 }
             }
-            return List.of(Map.copyOf(now));
+            return List.of(Map.copyOf(next));
         }
 
         @Override
@@ -141,24 +141,24 @@ final class MultiRegister implements Model {
 
         @Override
         public List<Object> offers() {
-            return named(Step::writes, Named::new);
+            return named(Step::writes, RegisterValue::new);
         }
 
         @Override
         public List<Object> needs() {
-            return named(step -> !step.writes(), Named::new);
+            return named(step -> !step.writes(), RegisterValue::new);
         }
 
         @Override
         public boolean has(Object state, Object token) {
-            Named named = (Named) token;
+            RegisterValue named = (RegisterValue) token;
             return Optional.ofNullable(((Map<?, ?>) state).get(named.register()))
                     .equals(named.value());
         }
 
         @Override
         public boolean rulesOut(Object token) {
-            Named named = (Named) token;
+            RegisterValue named = (RegisterValue) token;
             boolean other = false;
             for (Step step : steps) {
                 if (step.register().equals(named.register())) {
@@ -168,16 +168,16 @@ final class MultiRegister implements Model {
             return other;
         }
 
-        private List<Object> named(Predicate<Step> which, BiFunction<Object, Optional<Object>, Object> name) {
+        private List<Object> named(Predicate<Step> filter, BiFunction<Object, Optional<Object>, Object> name) {
             return steps.stream()
-                    .filter(which)
+                    .filter(filter)
                     .map(step -> name.apply(step.register(), step.value()))
                     .toList();
         }
     }
 
     /** A token that pairs a register with a value. */
-    record Named(Object register, Optional<Object> value) {
+    record RegisterValue(Object register, Optional<Object> value) {
         @Override
         public String toString() {
             return register + " = " + value.orElse(null);

@@ -38,16 +38,16 @@ final class Mutex implements Model {
     }
 
     @Override
-    public Action understand(Call call) {
+    public Action toAction(Call call) {
         return switch (call.f()) {
             case "acquire" -> new Acquire(call.process());
             case "release" -> new Release(call.process());
-            default -> throw call.unknownTo(this, "acquire and release");
+            default -> throw call.unsupported(this, "acquire and release");
         };
     }
 
     @Override
-    public Object show(Object state) {
+    public Object toJson(Object state) {
         return ((Optional<?>) state).map(owner -> "held by process " + owner).orElse("free");
     }
 

@@ -14,9 +14,9 @@ public sealed interface QueueAction extends Action {
     record Enqueue(Object element) implements QueueAction, Insertion {
         @Override
         public List<Object> after(Object state) {
-            List<Object> now = new ArrayList<>((List<?>) state);
-            now.add(element);
-            return List.of(List.copyOf(now));
+            List<Object> next = new ArrayList<>((List<?>) state);
+            next.add(element);
+            return List.of(List.copyOf(next));
         }
     }
 
@@ -58,7 +58,7 @@ public sealed interface QueueAction extends Action {
     }
 
     /** An indeterminate dequeue, which removes whichever element is at the head. */
-    record Lost() implements QueueAction {
+    record IndeterminateDequeue() implements QueueAction {
         @Override
         public List<Object> after(Object state) {
             List<?> before = (List<?>) state;

@@ -26,7 +26,7 @@ final class Queues {
 
     static Object element(Model model, Call call) {
         if (call.argument() == null) {
-            throw call.misshapen(model, null, "a non-null element");
+            throw call.malformed(model, null, "a non-null element");
         }
         return call.argument();
     }
@@ -58,23 +58,23 @@ final class Queues {
         }
 
         @Override
-        public Action understand(Call call) {
+        public Action toAction(Call call) {
             return switch (call.f()) {
                 case "enqueue" -> new QueueAction.Enqueue(element(this, call));
                 case "dequeue" -> dequeue(call);
-                default -> throw call.unknownTo(this, "enqueue and dequeue");
+                default -> throw call.unsupported(this, "enqueue and dequeue");
             };
         }
 
         private static Action dequeue(Call call) {
             if (!call.completed()) {
-                return new QueueAction.Lost();
+                return new QueueAction.IndeterminateDequeue();
             }
             return call.result() == null ? new QueueAction.Empty() : new QueueAction.Dequeue(call.result());
         }
 
         @Override
-        public Object show(Object state) {
+        public Object toJson(Object state) {
             return List.copyOf((List<?>) state);
         }
     }
@@ -108,28 +108,28 @@ final class Queues {
         }
 
         @Override
-        public Action understand(Call call) {
+        public Action toAction(Call call) {
             return switch (call.f()) {
                 case "enqueue" -> new BagAction.Enqueue(element(this, call));
                 case "dequeue" -> dequeue(call);
-                default -> throw call.unknownTo(this, "enqueue and dequeue");
+                default -> throw call.unsupported(this, "enqueue and dequeue");
             };
         }
 
         private static Action dequeue(Call call) {
             if (!call.completed()) {
-                return new BagAction.Lost();
+                return new BagAction.IndeterminateDequeue();
             }
             return call.result() == null ? new BagAction.Empty() : new BagAction.Dequeue(call.result());
         }
 
         @Override
-        public Object show(Object state) {
-            List<Object> shown = new ArrayList<>();
+        public Object toJson(Object state) {
+            List<Object> elements = new ArrayList<>();
             ((Map<?, ?>) state)
-                    .forEach((element, count) -> shown.addAll(Collections.nCopies((Integer) count, element)));
-            shown.sort(Comparator.comparing(String::valueOf));
-            return shown;
+                    .forEach((element, count) -> elements.addAll(Collections.nCopies((Integer) count, element)));
+            elements.sort(Comparator.comparing(String::valueOf));
+            return elements;
         }
     }
 }

@@ -12,7 +12,7 @@ final class Registers {
         if (call.argument() instanceof List<?> pair && pair.size() == 2) {
             return new RegisterAction.CompareAndSet(pair.get(0), pair.get(1));
         }
-        throw call.misshapen(model, call.argument(), "[old, new]");
+        throw call.malformed(model, call.argument(), "[old, new]");
     }
 
     /**
@@ -41,11 +41,11 @@ final class Registers {
         }
 
         @Override
-        public @Nullable Action understand(Call call) {
+        public @Nullable Action toAction(Call call) {
             return switch (call.f()) {
-                case "read" -> call.silent(call.result()) ? null : new RegisterAction.Read(call.result());
+                case "read" -> call.isUninformative(call.result()) ? null : new RegisterAction.Read(call.result());
                 case "write" -> new RegisterAction.Write(call.argument());
-                default -> throw call.unknownTo(this, "read and write");
+                default -> throw call.unsupported(this, "read and write");
             };
         }
     }
@@ -79,12 +79,12 @@ final class Registers {
         }
 
         @Override
-        public @Nullable Action understand(Call call) {
+        public @Nullable Action toAction(Call call) {
             return switch (call.f()) {
-                case "read" -> call.silent(call.result()) ? null : new RegisterAction.Read(call.result());
+                case "read" -> call.isUninformative(call.result()) ? null : new RegisterAction.Read(call.result());
                 case "write" -> new RegisterAction.Write(call.argument());
                 case "cas" -> compareAndSet(this, call);
-                default -> throw call.unknownTo(this, "read, write and cas");
+                default -> throw call.unsupported(this, "read, write and cas");
             };
         }
     }
@@ -121,14 +121,15 @@ final class Registers {
         }
 
         @Override
-        public @Nullable Action understand(Call call) {
+        public @Nullable Action toAction(Call call) {
             return switch (call.f()) {
-                case "get", "read" -> call.silent(call.result()) ? null : new RegisterAction.Read(call.result());
+                case "get", "read" ->
+                    call.isUninformative(call.result()) ? null : new RegisterAction.Read(call.result());
                 case "put", "write" -> new RegisterAction.Write(call.argument());
                 case "delete" -> new RegisterAction.Write(null);
                 case "append" -> append(call);
                 case "cas" -> compareAndSet(this, call);
-                default -> throw call.unknownTo(this, "get, put, delete, append and cas");
+                default -> throw call.unsupported(this, "get, put, delete, append and cas");
             };
         }
 
@@ -136,7 +137,7 @@ final class Registers {
             if (call.argument() instanceof String text) {
                 return new RegisterAction.Append(text);
             }
-            throw call.misshapen(this, call.argument(), "a string");
+            throw call.malformed(this, call.argument(), "a string");
         }
     }
 }

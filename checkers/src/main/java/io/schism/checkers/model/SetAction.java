@@ -75,7 +75,7 @@ public sealed interface SetAction extends Action {
      * A read of the whole set. {@code twice} is an element that the response repeated, which is always illegal, or
      * null.
      */
-    record ReadAll(Set<Object> elements, @Nullable Object twice) implements SetAction {
+    record ReadAll(Set<Object> elements, @Nullable Object duplicate) implements SetAction {
         @Override
         public boolean rulesOut(Object token) {
             return !elements.contains(token);
@@ -83,12 +83,12 @@ public sealed interface SetAction extends Action {
 
         @Override
         public List<Object> after(Object state) {
-            return twice == null && state.equals(elements) ? List.of(state) : List.of();
+            return duplicate == null && state.equals(elements) ? List.of(state) : List.of();
         }
 
         @Override
-        public @Nullable String impossible() {
-            return twice == null ? null : "a set cannot contain " + twice + " twice";
+        public @Nullable String impossibleReason() {
+            return duplicate == null ? null : "a set cannot contain " + duplicate + " twice";
         }
 
         @Override
@@ -107,12 +107,12 @@ public sealed interface SetAction extends Action {
         if (before.contains(element) == present) {
             return List.of(state);
         }
-        Set<Object> now = new HashSet<>(before);
+        Set<Object> next = new HashSet<>(before);
         if (present) {
-            now.add(element);
+            next.add(element);
         } else {
-            now.remove(element);
+            next.remove(element);
         }
-        return List.of(now);
+        return List.of(next);
     }
 }

@@ -42,19 +42,19 @@ final class SetModel implements Model {
     }
 
     @Override
-    public @Nullable Action understand(Call call) {
+    public @Nullable Action toAction(Call call) {
         return switch (call.f()) {
             case "add" -> new SetAction.Add(element(call));
             case "remove" -> new SetAction.Remove(element(call));
             case "contains" -> contains(call);
             case "read" -> read(call);
-            default -> throw call.unknownTo(this, "add, remove, contains and read");
+            default -> throw call.unsupported(this, "add, remove, contains and read");
         };
     }
 
     private Object element(Call call) {
         if (call.argument() == null) {
-            throw call.misshapen(this, null, "a non-null element");
+            throw call.malformed(this, null, "a non-null element");
         }
         return call.argument();
     }
@@ -73,29 +73,30 @@ final class SetModel implements Model {
                 && pair.get(1) instanceof Boolean present) {
             return new SetAction.Contains(pair.get(0), present);
         }
-        throw call.misshapen(this, call.result(), "true or false, or [element, true or false]");
+        throw call.malformed(this, call.result(), "true or false, or [element, true or false]");
     }
 
     private @Nullable Action read(Call call) {
-        if (call.silent(call.result())) {
+        if (call.isUninformative(call.result())) {
             return null;
         }
         if (call.result() == null) {
             return new SetAction.ReadAll(Set.of(), null);
         }
-        if (!(call.result() instanceof Collection<?> found) || found.stream().anyMatch(Objects::isNull)) {
-            throw call.misshapen(this, call.result(), "a list of non-null elements");
+        if (!(call.result() instanceof Collection<?> response)
+                || response.stream().anyMatch(Objects::isNull)) {
+            throw call.malformed(this, call.result(), "a list of non-null elements");
         }
         Set<Object> elements = new HashSet<>();
-        Object twice = null;
-        for (Object element : found) {
-            twice = elements.add(element) || twice != null ? twice : element;
+        Object duplicate = null;
+        for (Object element : response) {
+            duplicate = elements.add(element) || duplicate != null ? duplicate : element;
         }
-        return new SetAction.ReadAll(elements, twice);
+        return new SetAction.ReadAll(elements, duplicate);
     }
 
     @Override
-    public Object show(Object state) {
+    public Object toJson(Object state) {
         return List.copyOf((Set<?>) state);
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionedRegister implements Model {
     /** Represents any value that was written but never read. */
-    private static final Object UNSEEN = new Object();
+    private static final Object UNOBSERVED = new Object();
 
     @Override
     public String name() {
@@ -46,12 +46,12 @@ final class VersionedRegister implements Model {
     }
 
     @Override
-    public @Nullable Action understand(Call call) {
+    public @Nullable Action toAction(Call call) {
         return switch (call.f()) {
             case "read" -> read(call);
             case "write" -> new Write(version(call), second(call, call.argument()));
             case "cas" -> compareAndSet(call);
-            default -> throw call.unknownTo(this, "read, write and cas");
+            default -> throw call.unsupported(this, "read, write and cas");
         };
     }
 
@@ -61,7 +61,7 @@ final class VersionedRegister implements Model {
         }
         Long version = version(call);
         Object value = call.result() == null ? null : second(call, call.result());
-        boolean anyValue = call.silent(value);
+        boolean anyValue = call.isUninformative(value);
         return version == null && anyValue ? null : new Read(version, value, anyValue);
     }
 
@@ -69,7 +69,7 @@ final class VersionedRegister implements Model {
         if (second(call, call.argument()) instanceof List<?> pair && pair.size() == 2) {
             return new CompareAndSet(version(call), pair.get(0), pair.get(1));
         }
-        throw call.misshapen(this, call.argument(), "[null, [old, new]]");
+        throw call.malformed(this, call.argument(), "[null, [old, new]]");
     }
 
     private @Nullable Long version(Call call) {
@@ -79,14 +79,14 @@ final class VersionedRegister implements Model {
         if (call.result() instanceof List<?> pair && pair.size() == 2) {
             return pair.get(0) == null ? null : (Long) call.integer(this, pair.get(0), "an integer version");
         }
-        throw call.misshapen(this, call.result(), "[version, value]");
+        throw call.malformed(this, call.result(), "[version, value]");
     }
 
     private @Nullable Object second(Call call, @Nullable Object value) {
         if (value instanceof List<?> pair && pair.size() == 2) {
             return pair.get(1);
         }
-        throw call.misshapen(this, value, "[version, value]");
+        throw call.malformed(this, value, "[version, value]");
     }
 
     @Override
@@ -98,9 +98,9 @@ final class VersionedRegister implements Model {
     }
 
     @Override
-    public Object show(Object state) {
-        State shown = (State) state;
-        return Arrays.asList(shown.version, shown.value == UNSEEN ? "an unobserved value" : shown.value);
+    public Object toJson(Object state) {
+        State register = (State) state;
+        return Arrays.asList(register.version, register.value == UNOBSERVED ? "an unobserved value" : register.value);
     }
 
     record State(long version, @Nullable Object value) {
@@ -124,12 +124,12 @@ final class VersionedRegister implements Model {
         @Override
         public List<Object> after(Object state) {
             State before = (State) state;
-            boolean versionFits = version == null || version == before.version;
-            return versionFits && (anyValue || before.holds(value)) ? List.of(state) : List.of();
+            boolean versionMatches = version == null || version == before.version;
+            return versionMatches && (anyValue || before.holds(value)) ? List.of(state) : List.of();
         }
 
         @Override
-        public boolean canStillHappen(Object state) {
+        public boolean isStillPossible(Object state) {
             return version == null || ((State) state).version <= version;
         }
 
@@ -168,12 +168,12 @@ final class VersionedRegister implements Model {
         }
 
         @Override
-        public Action unseen() {
-            return new Write(version, UNSEEN);
+        public Action anonymous() {
+            return new Write(version, UNOBSERVED);
         }
 
         @Override
-        public boolean canStillHappen(Object state) {
+        public boolean isStillPossible(Object state) {
             return version == null || ((State) state).version < version;
         }
 
@@ -202,8 +202,8 @@ final class VersionedRegister implements Model {
         public List<Object> after(Object state) {
             State before = (State) state;
             long next = before.version + 1;
-            boolean fits = before.holds(from) && (version == null || version == next);
-            return fits ? List.of(new State(next, to)) : List.of();
+            boolean matches = before.holds(from) && (version == null || version == next);
+            return matches ? List.of(new State(next, to)) : List.of();
         }
 
         @Override
@@ -212,12 +212,12 @@ final class VersionedRegister implements Model {
         }
 
         @Override
-        public Action unseen() {
-            return new CompareAndSet(version, from, UNSEEN);
+        public Action anonymous() {
+            return new CompareAndSet(version, from, UNOBSERVED);
         }
 
         @Override
-        public boolean canStillHappen(Object state) {
+        public boolean isStillPossible(Object state) {
             return version == null || ((State) state).version < version;
         }
 

@@ -1,10 +1,10 @@
 package io.schism.checkers.monotonic;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.HashMap;
@@ -49,8 +49,8 @@ public final class Monotonic implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        Map<Observed, Integer> highest = new HashMap<>();
+        ViolationCollector findings = new ViolationCollector(NAME);
+        Map<Series, Integer> highest = new HashMap<>();
         Map<Integer, Integer> highestAtInvocation = new HashMap<>();
         long observations = 0;
         for (int i = 0; i < history.size(); i++) {
@@ -58,9 +58,9 @@ public final class Monotonic implements Checker {
             if (!operation.ofClient()) {
                 continue;
             }
-            Observed observed = new Observed(operation.key(), scope == Scope.SESSION ? operation.process() : -1);
+            Series series = new Series(operation.key(), scope == Scope.SESSION ? operation.process() : -1);
             if (operation.type() == Operation.Type.INVOKE) {
-                highestAtInvocation.put(operation.process(), highest.getOrDefault(observed, History.NONE));
+                highestAtInvocation.put(operation.process(), highest.getOrDefault(series, History.NONE));
                 continue;
             }
             Integer before = highestAtInvocation.remove(operation.process());
@@ -70,12 +70,12 @@ public final class Monotonic implements Checker {
                 continue;
             }
             observations++;
-            if (before != null && before != History.NONE && value < seen(history, before)) {
-                wentBack(history, before, i, findings);
+            if (before != null && before != History.NONE && value < valueAt(history, before)) {
+                reportDecrease(history, before, i, findings);
             }
-            Integer top = highest.get(observed);
-            if (top == null || value > seen(history, top)) {
-                highest.put(observed, i);
+            Integer top = highest.get(series);
+            if (top == null || value > valueAt(history, top)) {
+                highest.put(series, i);
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -84,24 +84,24 @@ public final class Monotonic implements Checker {
         return findings.result(
                 details,
                 observations == 0 ? "no ok operation returned an integer" : null,
-                "no value decreased in " + Amounts.count(observations, "observation"));
+                "no value decreased in " + Formats.count(observations, "observation"));
     }
 
-    private static long seen(History history, int position) {
-        return history.get(position).value() instanceof Long value ? value : Long.MIN_VALUE;
+    private static long valueAt(History history, int index) {
+        return history.get(index).value() instanceof Long value ? value : Long.MIN_VALUE;
     }
 
-    private static void wentBack(History history, int before, int after, Findings findings) {
+    private static void reportDecrease(History history, int before, int after, ViolationCollector findings) {
         Operation higher = history.get(before);
         Operation lower = history.get(after);
         findings.add(
                 "non-monotonic-read",
                 "Non-monotonic read: " + lower.f() + " " + lower.origin() + " returned " + lower.value()
-                        + Amounts.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
-                        + " had already returned " + higher.value() + Amounts.at(higher.time()),
+                        + Formats.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
+                        + " had already returned " + higher.value() + Formats.at(higher.time()),
                 List.of(history.get(history.pairOf(before)), higher, history.get(history.pairOf(after)), lower),
-                Map.of("higher", seen(history, before), "lower", seen(history, after)));
+                Map.of("higher", valueAt(history, before), "lower", valueAt(history, after)));
     }
 
-    private record Observed(@Nullable Object key, int process) {}
+    private record Series(@Nullable Object key, int process) {}
 }

@@ -1,11 +1,11 @@
 package io.schism.checkers.queue;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -61,18 +61,18 @@ public final class TotalQueue implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        Map<@Nullable Object, Account> accounts = new LinkedHashMap<>();
+        ViolationCollector findings = new ViolationCollector(NAME);
+        Map<@Nullable Object, QueueTracker> trackers = new LinkedHashMap<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
-            findings.foreign(history, i, OPERATIONS);
+            findings.unsupported(history, i, OPERATIONS);
             if (operation.ofClient()) {
-                accounts.computeIfAbsent(operation.key(), key -> new Account(history, initial, findings))
-                        .take(i, operation);
+                trackers.computeIfAbsent(operation.key(), key -> new QueueTracker(history, initial, findings))
+                        .accept(i, operation);
             }
         }
         Totals totals = new Totals();
-        accounts.values().forEach(account -> account.settle(totals));
+        trackers.values().forEach(tracker -> tracker.settle(totals));
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("attempted", totals.attempted);
         details.put("acknowledged", totals.acknowledged);
@@ -84,13 +84,13 @@ public final class TotalQueue implements Checker {
         details.put("missing", totals.missing);
         return findings.result(
                 details,
-                nothing(totals),
-                Amounts.count(totals.acknowledged, "acknowledged element") + ", none lost or duplicated");
+                unknownReason(totals),
+                Formats.count(totals.acknowledged, "acknowledged element") + ", none lost or duplicated");
     }
 
-    private static @Nullable String nothing(Totals totals) {
+    private static @Nullable String unknownReason(Totals totals) {
         if (totals.missing > 0) {
-            return "no dequeue returned " + Amounts.count(totals.missing, "acknowledged element")
+            return "no dequeue returned " + Formats.count(totals.missing, "acknowledged element")
                     + ", which may still be in the queue or have been removed by an indeterminate dequeue;"
                     + " drain the queue at the end";
         }
@@ -108,18 +108,18 @@ public final class TotalQueue implements Checker {
     }
 
     /** Tracks the enqueues and dequeues of one queue. Not thread-safe. */
-    static final class Account {
+    static final class QueueTracker {
         private final History history;
-        private final Findings findings;
+        private final ViolationCollector findings;
         private final Map<Object, Entry> entries = new LinkedHashMap<>();
-        private long unknownTakers;
-        private boolean unknownDrain;
+        private long indeterminateDequeues;
+        private boolean indeterminateDrain;
         private boolean listElements;
         private boolean batches;
-        private int emptySeenFrom = History.NONE;
+        private int lastEmptyInvocation = History.NONE;
         private long dequeued;
 
-        Account(History history, List<Object> initial, Findings findings) {
+        QueueTracker(History history, List<Object> initial, ViolationCollector findings) {
             this.history = history;
             this.findings = findings;
             this.listElements = initial.stream().anyMatch(List.class::isInstance);
@@ -135,18 +135,18 @@ public final class TotalQueue implements Checker {
             final List<Integer> dequeued = new ArrayList<>(1);
         }
 
-        void take(int position, Operation operation) {
+        void accept(int index, Operation operation) {
             switch (operation.f()) {
-                case "enqueue" -> enqueue(position, operation);
-                case "dequeue" -> dequeue(position, operation);
-                case "drain" -> drain(position, operation);
+                case "enqueue" -> enqueue(index, operation);
+                case "dequeue" -> dequeue(index, operation);
+                case "drain" -> drain(index, operation);
                 default -> {
                     // Not a queue operation.
                 }
             }
         }
 
-        private void enqueue(int position, Operation operation) {
+        private void enqueue(int index, Operation operation) {
             if (operation.type() != Operation.Type.INVOKE) {
                 return;
             }
@@ -155,10 +155,10 @@ public final class TotalQueue implements Checker {
                 return;
             }
             listElements |= operation.value() instanceof List<?>;
-            if (outcome(position) != Operation.Type.FAIL) {
+            if (outcome(index) != Operation.Type.FAIL) {
                 entries.computeIfAbsent(operation.value(), value -> new Entry())
                         .enqueued
-                        .add(position);
+                        .add(index);
             }
         }
 
@@ -167,102 +167,103 @@ public final class TotalQueue implements Checker {
             return pair == History.NONE ? null : history.get(pair).type();
         }
 
-        private void dequeue(int position, Operation operation) {
+        private void dequeue(int index, Operation operation) {
             Operation.Type type = operation.type();
             if (type == Operation.Type.INVOKE) {
-                Operation.Type outcome = outcome(position);
-                unknownTakers += outcome == null || outcome == Operation.Type.INFO ? 1 : 0;
+                Operation.Type outcome = outcome(index);
+                indeterminateDequeues += outcome == null || outcome == Operation.Type.INFO ? 1 : 0;
                 return;
             }
             if (type == Operation.Type.OK && operation.value() instanceof List<?> batch && !listElements) {
                 batches = true;
-                batch.forEach(element -> out(element, position));
+                batch.forEach(element -> recordDequeue(element, index));
                 if (batch.isEmpty()) {
-                    emptySeen(position);
+                    emptySeen(index);
                 }
             } else if (type == Operation.Type.OK && operation.value() != null) {
-                out(operation.value(), position);
+                recordDequeue(operation.value(), index);
             } else if (type == Operation.Type.OK
                     || (type == Operation.Type.FAIL && "empty".equals(operation.error()))) {
-                emptySeen(position);
+                emptySeen(index);
             }
         }
 
-        private void drain(int position, Operation operation) {
+        private void drain(int index, Operation operation) {
             if (operation.type() == Operation.Type.INVOKE) {
-                Operation.Type outcome = outcome(position);
-                unknownDrain |= outcome == null || outcome == Operation.Type.INFO;
+                Operation.Type outcome = outcome(index);
+                indeterminateDrain |= outcome == null || outcome == Operation.Type.INFO;
                 return;
             }
             if (operation.type() != Operation.Type.OK) {
                 return;
             }
-            if (operation.value() instanceof List<?> taken) {
-                taken.forEach(element -> out(element, position));
+            if (operation.value() instanceof List<?> drained) {
+                drained.forEach(element -> recordDequeue(element, index));
             } else if (operation.value() != null) {
                 findings.undecidable(operation, "a drain must return the list of removed elements");
                 return;
             }
-            emptySeen(position);
+            emptySeen(index);
         }
 
         private void emptySeen(int completion) {
-            emptySeenFrom = Math.max(emptySeenFrom, history.pairOf(completion));
+            lastEmptyInvocation = Math.max(lastEmptyInvocation, history.pairOf(completion));
         }
 
-        private void out(@Nullable Object element, int position) {
+        private void recordDequeue(@Nullable Object element, int index) {
             Entry entry = element == null ? null : entries.get(element);
             dequeued++;
             if (element == null || entry == null) {
                 findings.add(
                         "unexpected",
-                        "Unexpected element: " + OperationLabel.of(history.get(position)) + " returned "
+                        "Unexpected element: " + OperationLabel.of(history.get(index)) + " returned "
                                 + Literal.of(element)
                                 + ", which no client had tried to enqueue, or whose enqueue failed",
-                        List.of(history.get(history.pairOf(position)), history.get(position)),
+                        List.of(history.get(history.pairOf(index)), history.get(index)),
                         Map.of("element", String.valueOf(element)));
                 return;
             }
-            entry.dequeued.add(position);
+            entry.dequeued.add(index);
         }
 
         /** Compares enqueues with dequeues. Call once, after the last operation. */
         void settle(Totals totals) {
             totals.dequeued += dequeued;
-            unknownDrain |= batches && unknownTakers > 0; // An indeterminate batch may hold any number of elements.
+            indeterminateDrain |=
+                    batches && indeterminateDequeues > 0; // An indeterminate batch may hold any number of elements.
             List<Runnable> losses = new ArrayList<>();
             entries.forEach((element, entry) -> {
                 long acknowledged = entry.initially
                         + entry.enqueued.stream()
-                                .filter(position -> outcome(position) == Operation.Type.OK)
+                                .filter(index -> outcome(index) == Operation.Type.OK)
                                 .count();
-                int came = entry.dequeued.size();
+                int dequeueCount = entry.dequeued.size();
                 int attempted = entry.initially + entry.enqueued.size();
                 totals.attempted += attempted;
                 totals.acknowledged += acknowledged;
-                totals.recovered += Math.max(0, Math.min(came, attempted) - acknowledged);
-                if (came > attempted) {
+                totals.recovered += Math.max(0, Math.min(dequeueCount, attempted) - acknowledged);
+                if (dequeueCount > attempted) {
                     totals.duplicated++;
                     duplicated(element, entry);
                 }
-                for (long i = came; i < acknowledged; i++) {
+                for (long i = dequeueCount; i < acknowledged; i++) {
                     totals.missing++;
-                    if (lostForSure(entry)) {
+                    if (isProvablyLost(entry)) {
                         losses.add(() -> lost(element, entry, acknowledged));
                     }
                 }
             });
             // Each indeterminate dequeue may have removed one missing element, so report only the excess.
-            long doubtful = unknownDrain ? losses.size() : Math.min(unknownTakers, losses.size());
-            losses.subList((int) doubtful, losses.size()).forEach(Runnable::run);
+            long excused = indeterminateDrain ? losses.size() : Math.min(indeterminateDequeues, losses.size());
+            losses.subList((int) excused, losses.size()).forEach(Runnable::run);
         }
 
         /** Returns whether all acknowledged enqueues completed before the last empty observation was invoked. */
-        private boolean lostForSure(Entry entry) {
-            return emptySeenFrom != History.NONE
+        private boolean isProvablyLost(Entry entry) {
+            return lastEmptyInvocation != History.NONE
                     && entry.enqueued.stream()
-                            .filter(position -> outcome(position) == Operation.Type.OK)
-                            .allMatch(position -> history.pairOf(position) < emptySeenFrom);
+                            .filter(index -> outcome(index) == Operation.Type.OK)
+                            .allMatch(index -> history.pairOf(index) < lastEmptyInvocation);
         }
 
         private void duplicated(Object element, Entry entry) {
@@ -270,8 +271,8 @@ public final class TotalQueue implements Checker {
             findings.add(
                     "duplicated",
                     "Duplicate element: " + Literal.of(element) + " was dequeued "
-                            + Amounts.count(entry.dequeued.size(), "time") + ", but enqueued at most "
-                            + Amounts.count(attempted, "time") + initialNote(entry),
+                            + Formats.count(entry.dequeued.size(), "time") + ", but enqueued at most "
+                            + Formats.count(attempted, "time") + initialNote(entry),
                     operations(entry),
                     Map.of("element", element));
         }
@@ -281,36 +282,38 @@ public final class TotalQueue implements Checker {
         }
 
         private void lost(Object element, Entry entry, long acknowledged) {
-            List<Operation> shown = new ArrayList<>(operations(entry));
-            shown.add(history.get(emptySeenFrom));
-            shown.add(history.get(history.pairOf(emptySeenFrom)));
+            List<Operation> evidence = new ArrayList<>(operations(entry));
+            evidence.add(history.get(lastEmptyInvocation));
+            evidence.add(history.get(history.pairOf(lastEmptyInvocation)));
             findings.add(
                     "lost",
-                    "Lost element: " + Literal.of(element) + " was enqueued " + Amounts.count(acknowledged, "time")
+                    "Lost element: " + Literal.of(element) + " was enqueued " + Formats.count(acknowledged, "time")
                             + initialNote(entry)
-                            + " but returned " + Amounts.count(entry.dequeued.size(), "time") + ", although a later "
-                            + OperationLabel.of(history.get(history.pairOf(emptySeenFrom))) + " left the queue empty"
-                            + (unknownTakers == 0
+                            + " but returned " + Formats.count(entry.dequeued.size(), "time") + ", although a later "
+                            + OperationLabel.of(history.get(history.pairOf(lastEmptyInvocation)))
+                            + " left the queue empty"
+                            + (indeterminateDequeues == 0
                                     ? ""
                                     : "; more elements are missing than "
-                                            + Amounts.count(unknownTakers, "indeterminate dequeue") + " can explain"),
-                    shown,
+                                            + Formats.count(indeterminateDequeues, "indeterminate dequeue")
+                                            + " can explain"),
+                    evidence,
                     Map.of("element", element));
         }
 
         private List<Operation> operations(Entry entry) {
-            List<Operation> shown = new ArrayList<>();
-            for (int position : entry.enqueued) {
-                shown.add(history.get(position));
-                if (history.pairOf(position) != History.NONE) {
-                    shown.add(history.get(history.pairOf(position)));
+            List<Operation> evidence = new ArrayList<>();
+            for (int index : entry.enqueued) {
+                evidence.add(history.get(index));
+                if (history.pairOf(index) != History.NONE) {
+                    evidence.add(history.get(history.pairOf(index)));
                 }
             }
-            for (int position : entry.dequeued) {
-                shown.add(history.get(history.pairOf(position)));
-                shown.add(history.get(position));
+            for (int index : entry.dequeued) {
+                evidence.add(history.get(history.pairOf(index)));
+                evidence.add(history.get(index));
             }
-            return shown;
+            return evidence;
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.Findings;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Watched;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeLog {
     /** The limit on revisions, which index an array. It is far above the size of any real history. */
-    private static final long MOST_POSITIONS = 200_000_000;
+    private static final long MAX_REVISIONS = 200_000_000;
 
-    private static final Entry[] NOTHING = {};
+    private static final Entry[] NO_CHANGES = {};
 
     private final History history;
-    private final Findings findings;
+    private final ViolationCollector findings;
 
     private @Nullable Entry[] @Nullable [] changes = new Entry[1 << 10][];
     /** Maps each revision to the history index of the response that delivered it, or 0. */
-    private int[] told = new int[1 << 10];
+    private int[] deliveredAt = new int[1 << 10];
 
     private long first = Long.MAX_VALUE;
     private long last;
@@ -48,16 +48,16 @@ final class ChangeLog {
     private final SortedSet<Long> disputed = new TreeSet<>();
     private final NavigableMap<String, Versions> keys = new TreeMap<>();
 
-    private ChangeLog(History history, Findings findings) {
+    private ChangeLog(History history, ViolationCollector findings) {
         this.history = history;
         this.findings = findings;
     }
 
     /** Builds the log of a history and reports its inconsistencies to {@code findings}. */
-    static ChangeLog of(History history, Findings findings) {
+    static ChangeLog of(History history, ViolationCollector findings) {
         ChangeLog log = new ChangeLog(history, findings);
         log.collect();
-        log.settle();
+        log.resolveDisputes();
         log.index();
         return log;
     }
@@ -75,43 +75,43 @@ final class ChangeLog {
     /**
      * Returns the changes at a revision up to {@link #end}. Empty if a request used the revision but changed nothing.
      */
-    List<Entry> at(long position) {
-        return Arrays.asList(row(position));
+    List<Entry> at(long revision) {
+        return Arrays.asList(row(revision));
     }
 
     /** Returns the history index of the watch response that delivered a revision. */
-    int toldAt(long position) {
-        return told[(int) position];
+    int deliveredAt(long revision) {
+        return deliveredAt[(int) revision];
     }
 
     /** Returns the entry of a key at a revision, or null if the key did not exist. */
-    @Nullable Entry get(String key, long position) {
+    @Nullable Entry get(String key, long revision) {
         Versions versions = keys.get(key);
-        Entry entry = versions == null ? null : versions.at(position);
+        Entry entry = versions == null ? null : versions.at(revision);
         return entry == null || entry.deleted() ? null : entry;
     }
 
     /** Returns the last change of a key up to a revision, including deletions, or null. */
-    @Nullable Entry lastChange(String key, long position) {
+    @Nullable Entry lastChange(String key, long revision) {
         Versions versions = keys.get(key);
-        return versions == null ? null : versions.at(position);
+        return versions == null ? null : versions.at(revision);
     }
 
     /** Returns the first change of a key after a revision, or null. */
-    @Nullable Entry nextChange(String key, long position) {
+    @Nullable Entry nextChange(String key, long revision) {
         Versions versions = keys.get(key);
-        return versions == null ? null : versions.after(position);
+        return versions == null ? null : versions.after(revision);
     }
 
     /** Returns the entries of a range at a revision, sorted by key. */
-    List<Entry> range(Keys wanted, long position) {
+    List<Entry> range(KeyRange range, long revision) {
         List<Entry> found = new ArrayList<>();
-        if (wanted.end() == null) {
-            Entry entry = get(wanted.first(), position);
+        if (range.end() == null) {
+            Entry entry = get(range.first(), revision);
             return entry == null ? found : List.of(entry);
         }
-        for (Versions versions : part(wanted.first(), wanted.end()).values()) {
-            Entry entry = versions.at(position);
+        for (Versions versions : part(range.first(), range.end()).values()) {
+            Entry entry = versions.at(revision);
             if (entry != null && !entry.deleted()) {
                 found.add(entry);
             }
@@ -120,10 +120,10 @@ final class ChangeLog {
     }
 
     /** Returns the last change of each of these keys up to this revision, including deletions. */
-    List<Entry> lastChanges(Keys wanted, long revision) {
-        Set<String> names = wanted.end() == null
-                ? Set.of(wanted.first())
-                : part(wanted.first(), wanted.end()).keySet();
+    List<Entry> lastChanges(KeyRange range, long revision) {
+        Set<String> names = range.end() == null
+                ? Set.of(range.first())
+                : part(range.first(), range.end()).keySet();
         return names.stream()
                 .flatMap(key -> Stream.ofNullable(lastChange(key, revision)))
                 .toList();
@@ -132,82 +132,85 @@ final class ChangeLog {
     /**
      * Checks the response of a watch on some keys against the known part of the log.
      *
-     * @param place the history index of the response
+     * @param index the history index of the response
      * @param compacted the revision up to which compaction may have removed prev_kv
      * @param opening whether the watch had delivered no event before this response
      */
-    void judge(int place, long from, Watched watch, Told answer, long compacted, boolean opening) {
-        Keys watched = watch.keys();
-        if (!ordered(place, from, answer)) {
+    void checkWatch(int index, long from, WatchOptions watch, WatchResponse response, long compacted, boolean opening) {
+        KeyRange watched = watch.keys();
+        if (!ordered(index, from, response)) {
             return;
         }
-        Map<Long, List<Entry>> byPosition = answer.changes().stream().collect(Collectors.groupingBy(Entry::modified));
-        for (long position = Math.max(1, from); position <= Math.min(end, last(answer)); position++) {
-            List<Entry> given = byPosition.getOrDefault(position, List.of());
-            List<Entry> right = at(position).stream()
+        Map<Long, List<Entry>> byRevision =
+                response.changes().stream().collect(Collectors.groupingBy(Entry::modRevision));
+        for (long revision = Math.max(1, from); revision <= Math.min(end, last(response)); revision++) {
+            List<Entry> actual = byRevision.getOrDefault(revision, List.of());
+            List<Entry> expected = at(revision).stream()
                     .filter(change -> watched.contains(change.key()))
                     .toList();
-            if (!given.equals(right)) {
-                Operation completion = history.get(place);
+            if (!actual.equals(expected)) {
+                Operation completion = history.get(index);
                 String anomaly =
-                        given.isEmpty() ? "Missed event" : right.isEmpty() ? "Unexpected event" : "Wrong event";
+                        actual.isEmpty() ? "Missed event" : expected.isEmpty() ? "Unexpected event" : "Wrong event";
                 findings.add(
                         "wrong-event",
-                        anomaly + " at revision " + position + ": a watch of " + watched + " " + completion.origin()
-                                + " delivered " + Entry.events(given, right) + Witnesses.time(completion)
-                                + "; expected " + Entry.events(right, given),
+                        anomaly + " at revision " + revision + ": a watch of " + watched + " " + completion.origin()
+                                + " delivered " + Entry.events(actual, expected) + Witnesses.time(completion)
+                                + "; expected " + Entry.events(expected, actual),
                         new Witnesses(history)
-                                .call(place, position)
-                                .call(toldAt(position), position)
+                                .call(index, revision)
+                                .call(deliveredAt(revision), revision)
                                 .operations(),
-                        Map.of("revision", position));
+                        Map.of("revision", revision));
                 return;
             }
         }
         if (watch.previous()) {
-            checkPrevious(place, watched, answer, compacted, opening);
+            checkPrevious(index, watched, response, compacted, opening);
         }
     }
 
-    private void checkPrevious(int place, Keys watched, Told answer, long compacted, boolean opening) {
-        Deque<Entry> delivered = new ArrayDeque<>(answer.previous());
+    private void checkPrevious(int index, KeyRange watched, WatchResponse response, long compacted, boolean opening) {
+        Deque<Entry> delivered = new ArrayDeque<>(response.previous());
         Entry event = null;
         Entry expected = null;
         boolean onlyLeading = opening;
-        for (Entry change : answer.changes()) {
-            if (change.modified() > end) {
+        for (Entry change : response.changes()) {
+            if (change.modRevision() > end) {
                 delivered.clear(); // The rest may belong to events after the end of the log.
                 onlyLeading = false;
                 break;
             }
-            Entry replaced = get(change.key(), change.modified() - 1);
+            Entry replaced = get(change.key(), change.modRevision() - 1);
             if (replaced != null && replaced.equals(delivered.peek())) {
                 delivered.remove();
-            } else if (replaced != null && change.modified() > compacted) {
-                onlyLeading &= delivered.size() == answer.previous().size();
+            } else if (replaced != null && change.modRevision() > compacted) {
+                onlyLeading &= delivered.size() == response.previous().size();
                 if (event == null) {
                     event = change;
                     expected = replaced;
                 }
             }
         }
-        Operation completion = history.get(place);
+        Operation completion = history.get(index);
         String watch = "a watch of " + watched + " " + completion.origin() + " delivered ";
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         Witnesses witnesses = new Witnesses(history);
         String message;
         if (event != null && expected != null) {
-            message = "Missing prev_kv at revision " + event.modified() + ": " + watch + event.event()
+            message = "Missing prev_kv at revision " + event.modRevision() + ": " + watch + event.event()
                     + " without prev_kv" + Witnesses.time(completion) + "; expected " + expected;
-            details.put("revision", event.modified());
+            details.put("revision", event.modRevision());
             details.put(Replay.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty());
-            witnesses.call(place, event.modified()).call(toldAt(expected.modified()), expected.modified());
+            witnesses
+                    .call(index, event.modRevision())
+                    .call(deliveredAt(expected.modRevision()), expected.modRevision());
         } else if (!delivered.isEmpty()) {
             message = "Unexpected prev_kv: " + watch + "prev_kv " + delivered.element() + Witnesses.time(completion)
                     + ", but none of its events replaced that value";
-            details.put("revision", last(answer));
-            witnesses.call(place);
-            answer.changes().forEach(change -> witnesses.call(place, change.modified()));
+            details.put("revision", last(response));
+            witnesses.call(index);
+            response.changes().forEach(change -> witnesses.call(index, change.modRevision()));
         } else {
             return;
         }
@@ -216,15 +219,15 @@ final class ChangeLog {
     }
 
     /** Returns the keys attached to a lease at a revision. */
-    List<Entry> ofLease(long lease, long position) {
-        return leased(position).stream().filter(entry -> entry.lease() == lease).toList();
+    List<Entry> ofLease(long lease, long revision) {
+        return leased(revision).stream().filter(entry -> entry.lease() == lease).toList();
     }
 
     /** Returns the keys attached to any lease at a revision. */
-    List<Entry> leased(long position) {
+    List<Entry> leased(long revision) {
         List<Entry> found = new ArrayList<>();
         for (Versions versions : keys.values()) {
-            Entry entry = versions.at(position);
+            Entry entry = versions.at(revision);
             if (entry != null && !entry.deleted() && entry.lease() != 0) {
                 found.add(entry);
             }
@@ -236,39 +239,39 @@ final class ChangeLog {
         return from.compareTo(to) < 0 ? keys.subMap(from, to) : new TreeMap<>();
     }
 
-    private Entry[] row(long position) {
-        Entry[] row = position < changes.length ? changes[(int) position] : null;
-        return row == null ? NOTHING : row;
+    private Entry[] row(long revision) {
+        Entry[] row = revision < changes.length ? changes[(int) revision] : null;
+        return row == null ? NO_CHANGES : row;
     }
 
     // ---- building the log
 
     private void collect() {
         for (int i = 0; i < history.size(); i++) {
-            Told answer = toldBy(i);
-            if (answer == null) {
+            WatchResponse response = watchResponseAt(i);
+            if (response == null) {
                 continue;
             }
             long from = from(i);
-            if (!ordered(i, from, answer)) {
+            if (!ordered(i, from, response)) {
                 continue;
             }
-            take(i, from, answer);
+            addResponse(i, from, response);
         }
     }
 
     /** Returns the response at a history index if it belongs to a watch of all keys, otherwise null. */
-    private @Nullable Told toldBy(int place) {
-        Operation operation = history.get(place);
+    private @Nullable WatchResponse watchResponseAt(int index) {
+        Operation operation = history.get(index);
         if (operation.type() != Operation.Type.OK || !operation.f().equals("changes")) {
             return null;
         }
         try {
-            Changes asked = (Changes) StoreRequest.of(
-                    operation.f(), history.get(history.pairOf(place)).value());
-            return asked.watched() == null ? (Told) StoreAnswer.of(asked, operation.value()) : null;
+            Changes request = (Changes) StoreRequest.of(
+                    operation.f(), history.get(history.pairOf(index)).value());
+            return request.watched() == null ? (WatchResponse) StoreResponse.of(request, operation.value()) : null;
         } catch (IllegalArgumentException e) {
-            findings.unfit(operation, String.valueOf(e.getMessage()));
+            findings.malformed(operation, String.valueOf(e.getMessage()));
             return null;
         }
     }
@@ -278,63 +281,63 @@ final class ChangeLog {
         return Math.max(1, Fields.of(invocation.value()).number("from"));
     }
 
-    private boolean ordered(int place, long from, Told answer) {
+    private boolean ordered(int index, long from, WatchResponse response) {
         long before = from;
-        for (Entry change : answer.changes()) {
-            if (change.modified() < before) {
+        for (Entry change : response.changes()) {
+            if (change.modRevision() < before) {
                 findings.add(
                         "events-out-of-order",
                         "Events out of order: a watch from revision " + from + " "
-                                + history.get(place).origin() + " delivered revision " + change.modified() + " ("
+                                + history.get(index).origin() + " delivered revision " + change.modRevision() + " ("
                                 + change.event() + ")" + (before == from ? "" : " after revision " + before)
-                                + Witnesses.time(history.get(place)),
-                        List.of(history.get(history.pairOf(place)), history.get(place)),
-                        Map.of("revision", change.modified()));
+                                + Witnesses.time(history.get(index)),
+                        List.of(history.get(history.pairOf(index)), history.get(index)),
+                        Map.of("revision", change.modRevision()));
                 return false;
             }
-            before = change.modified();
+            before = change.modRevision();
         }
-        long furthest = last(answer);
-        if (furthest > MOST_POSITIONS) {
-            findings.unfit(
-                    history.get(place),
-                    "revision " + furthest + " is too high to replay; the limit is " + MOST_POSITIONS);
+        long furthest = last(response);
+        if (furthest > MAX_REVISIONS) {
+            findings.malformed(
+                    history.get(index),
+                    "revision " + furthest + " is too high to replay; the limit is " + MAX_REVISIONS);
             return false;
         }
         return true;
     }
 
-    private void take(int place, long from, Told answer) {
-        List<Entry> all = answer.changes();
-        long to = last(answer);
+    private void addResponse(int index, long from, WatchResponse response) {
+        List<Entry> all = response.changes();
+        long to = last(response);
         if (to < from) {
             return;
         }
-        room(to);
+        ensureCapacity(to);
         first = Math.min(first, from);
         last = Math.max(last, to);
         int next = 0;
-        for (long position = from; position <= to; position++) {
+        for (long revision = from; revision <= to; revision++) {
             int begin = next;
-            while (next < all.size() && all.get(next).modified() == position) {
+            while (next < all.size() && all.get(next).modRevision() == revision) {
                 next++;
             }
-            Entry[] before = changes[(int) position];
+            Entry[] before = changes[(int) revision];
             if (before == null) {
-                changes[(int) position] =
-                        begin == next ? NOTHING : all.subList(begin, next).toArray(NOTHING);
-                told[(int) position] = place;
+                changes[(int) revision] =
+                        begin == next ? NO_CHANGES : all.subList(begin, next).toArray(NO_CHANGES);
+                deliveredAt[(int) revision] = index;
             } else if (!same(before, all, begin, next)) {
-                disputed.add(position);
+                disputed.add(revision);
             }
         }
     }
 
     /** Returns the last revision that a response covers. */
-    private static long last(Told answer) {
-        List<Entry> all = answer.changes();
+    private static long last(WatchResponse response) {
+        List<Entry> all = response.changes();
         return Math.max(
-                answer.position(), all.isEmpty() ? 0 : all.get(all.size() - 1).modified());
+                response.revision(), all.isEmpty() ? 0 : all.get(all.size() - 1).modRevision());
     }
 
     private static boolean same(Entry[] known, List<Entry> all, int begin, int end) {
@@ -349,39 +352,39 @@ final class ChangeLog {
         return true;
     }
 
-    private void room(long position) {
-        if (position >= changes.length) {
-            int size = (int) Math.max(position + 1, changes.length * 2L);
+    private void ensureCapacity(long revision) {
+        if (revision >= changes.length) {
+            int size = (int) Math.max(revision + 1, changes.length * 2L);
             changes = Arrays.copyOf(changes, size);
-            told = Arrays.copyOf(told, size);
+            deliveredAt = Arrays.copyOf(deliveredAt, size);
         }
     }
 
     /** Resolves by majority the revisions on which watches disagree. */
-    private void settle() {
+    private void resolveDisputes() {
         if (disputed.isEmpty()) {
             return;
         }
         Map<Long, Map<List<Entry>, List<Integer>>> votes = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {
-            Told answer = toldBy(i);
-            if (answer == null) {
+            WatchResponse response = watchResponseAt(i);
+            if (response == null) {
                 continue;
             }
             long from = from(i);
-            for (long position : disputed.subSet(from, Math.max(from, last(answer) + 1))) {
-                List<Entry> version = answer.changes().stream()
-                        .filter(change -> change.modified() == position)
+            for (long revision : disputed.subSet(from, Math.max(from, last(response) + 1))) {
+                List<Entry> version = response.changes().stream()
+                        .filter(change -> change.modRevision() == revision)
                         .toList();
-                votes.computeIfAbsent(position, each -> new HashMap<>())
+                votes.computeIfAbsent(revision, each -> new HashMap<>())
                         .computeIfAbsent(version, each -> new ArrayList<>())
                         .add(i);
             }
         }
-        disputed.forEach(position -> decide(position, votes.getOrDefault(position, Map.of())));
+        disputed.forEach(revision -> decide(revision, votes.getOrDefault(revision, Map.of())));
     }
 
-    private void decide(long position, Map<List<Entry>, List<Integer>> votes) {
+    private void decide(long revision, Map<List<Entry>, List<Integer>> votes) {
         List<Map.Entry<List<Entry>, List<Integer>>> ranked = new ArrayList<>(votes.entrySet());
         // A tie goes to the version with more events: a member is more likely to drop an event than to invent one.
         ranked.sort((one, other) -> one.getValue().size() != other.getValue().size()
@@ -390,24 +393,25 @@ final class ChangeLog {
         if (ranked.size() < 2) {
             return;
         }
-        Map.Entry<List<Entry>, List<Integer>> most = ranked.get(0);
+        Map.Entry<List<Entry>, List<Integer>> majority = ranked.get(0);
         Map.Entry<List<Entry>, List<Integer>> other = ranked.get(1);
-        changes[(int) position] = most.getKey().toArray(NOTHING);
-        told[(int) position] = most.getValue().get(0);
-        Operation one = history.get(most.getValue().get(0));
+        changes[(int) revision] = majority.getKey().toArray(NO_CHANGES);
+        deliveredAt[(int) revision] = majority.getValue().get(0);
+        Operation one = history.get(majority.getValue().get(0));
         Operation another = history.get(other.getValue().get(0));
         boolean sameNode = one.node() != null && one.node().equals(another.node());
         findings.add(
                 "watches-diverged",
-                (sameNode ? "Watches" : "Replicas") + " diverged at revision " + position + ": "
-                        + Witnesses.watcher(one) + " delivered " + Entry.events(most.getKey(), other.getKey()) + ", "
+                (sameNode ? "Watches" : "Replicas") + " diverged at revision " + revision + ": "
+                        + Witnesses.watcher(one) + " delivered " + Entry.events(majority.getKey(), other.getKey())
+                        + ", "
                         + (sameNode ? "another watch on " : "") + Witnesses.watcher(another) + " delivered "
-                        + Entry.events(other.getKey(), most.getKey()),
+                        + Entry.events(other.getKey(), majority.getKey()),
                 new Witnesses(history)
-                        .call(most.getValue().get(0), position)
-                        .call(other.getValue().get(0), position)
+                        .call(majority.getValue().get(0), revision)
+                        .call(other.getValue().get(0), revision)
                         .operations(),
-                Map.of("revision", position));
+                Map.of("revision", revision));
     }
 
     /** Indexes the changes by key, and checks that version and create_revision follow from the previous change. */
@@ -415,47 +419,47 @@ final class ChangeLog {
         if (first > 1) {
             return;
         }
-        for (long position = 1; position <= last && changes[(int) position] != null; position++) {
-            end = position;
-            for (Entry change : row(position)) {
+        for (long revision = 1; revision <= last && changes[(int) revision] != null; revision++) {
+            end = revision;
+            for (Entry change : row(revision)) {
                 Versions versions = keys.computeIfAbsent(change.key(), key -> new Versions());
-                Entry before = versions.at(position);
-                Entry standing = before == null || before.deleted() ? null : before;
-                if (!follows(change, standing)) {
-                    Witnesses witnesses = new Witnesses(history).call(toldAt(position), position);
+                Entry before = versions.at(revision);
+                Entry current = before == null || before.deleted() ? null : before;
+                if (!follows(change, current)) {
+                    Witnesses witnesses = new Witnesses(history).call(deliveredAt(revision), revision);
                     if (before != null) {
-                        witnesses.call(toldAt(before.modified()), before.modified());
+                        witnesses.call(deliveredAt(before.modRevision()), before.modRevision());
                     }
-                    Operation completion = history.get(toldAt(position));
+                    Operation completion = history.get(deliveredAt(revision));
                     findings.add(
                             "missing-event",
-                            "Missing event before revision " + position + ": " + Witnesses.watcher(completion)
-                                    + " delivered " + described(change) + Witnesses.time(completion)
-                                    + (standing == null
+                            "Missing event before revision " + revision + ": " + Witnesses.watcher(completion)
+                                    + " delivered " + describe(change) + Witnesses.time(completion)
+                                    + (current == null
                                             ? ", but the key did not exist"
-                                            : ", which cannot follow " + described(standing)),
+                                            : ", which cannot follow " + describe(current)),
                             witnesses.operations(),
-                            Map.of("revision", position, "key", change.key()));
+                            Map.of("revision", revision, "key", change.key()));
                 }
                 versions.add(change);
             }
         }
     }
 
-    private static String described(Entry entry) {
+    private static String describe(Entry entry) {
         return entry.event()
                 + (entry.deleted()
                         ? ""
-                        : " (version=" + entry.version() + ", create_revision=" + entry.created() + ")");
+                        : " (version=" + entry.version() + ", create_revision=" + entry.createRevision() + ")");
     }
 
-    private static boolean follows(Entry change, @Nullable Entry standing) {
+    private static boolean follows(Entry change, @Nullable Entry current) {
         if (change.deleted()) {
-            return standing != null;
+            return current != null;
         }
-        return standing == null
-                ? change.version() == 1 && change.created() == change.modified()
-                : change.version() == standing.version() + 1 && change.created() == standing.created();
+        return current == null
+                ? change.version() == 1 && change.createRevision() == change.modRevision()
+                : change.version() == current.version() + 1 && change.createRevision() == current.createRevision();
     }
 
     /** All changes of one key, ordered by revision. */
@@ -471,12 +475,12 @@ final class ChangeLog {
         }
 
         /** Returns the number of changes up to a revision. */
-        private int until(long position) {
+        private int until(long revision) {
             int low = 0;
             int high = size;
             while (low < high) {
                 int middle = (low + high) >>> 1;
-                if (entries[middle].modified() <= position) {
+                if (entries[middle].modRevision() <= revision) {
                     low = middle + 1;
                 } else {
                     high = middle;
@@ -485,13 +489,13 @@ final class ChangeLog {
             return low;
         }
 
-        @Nullable Entry at(long position) {
-            int count = until(position);
+        @Nullable Entry at(long revision) {
+            int count = until(revision);
             return count == 0 ? null : entries[count - 1];
         }
 
-        @Nullable Entry after(long position) {
-            int count = until(position);
+        @Nullable Entry after(long revision) {
+            int count = until(revision);
             return count == size ? null : entries[count];
         }
     }

@@ -1,8 +1,8 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest.Acquire;
@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
  * matched to the remaining revisions, one each. Not thread-safe.
  */
 final class ChangeSources {
-    private static final int NOBODY = -1;
-    private static final int WORK_OF_A_TRY = 64;
+    private static final int NO_WRITER = -1;
+    private static final int WORK_PER_EXECUTION = 64;
 
     private final History history;
     private final ChangeLog log;
     private final LeaseTimes leases;
-    private final Findings findings;
+    private final ViolationCollector findings;
     private final BudgetMeter meter;
     /** Maps each revision to the history index of the invocation that made it, plus one; 0 if not yet attributed. */
-    private final int[] makers;
+    private final int[] writerByRevision;
     /** Maps each invocation index to the highest revision observed before the request was sent. */
     private final long[] known;
 
@@ -46,30 +46,30 @@ final class ChangeSources {
     private final int[] knownFrom;
 
     private long @Nullable [] firstWrites;
-    private final List<Suspect> suspects = new ArrayList<>();
+    private final List<PendingViolation> violations = new ArrayList<>();
 
     /** Maps each invocation index to the revision at which the value of an indeterminate request appears in the log. */
-    private final Map<Integer, Long> taken = new HashMap<>();
+    private final Map<Integer, Long> appliedAt = new HashMap<>();
 
     /** Maps each lock key to the indexes of the lock and campaign invocations that create it. */
     private final Map<String, List<Integer>> waiting = new HashMap<>();
 
     private final Map<String, List<Integer>> releases = new HashMap<>();
 
-    ChangeSources(History history, ChangeLog log, LeaseTimes leases, Findings findings, BudgetMeter meter) {
+    ChangeSources(History history, ChangeLog log, LeaseTimes leases, ViolationCollector findings, BudgetMeter meter) {
         this.history = history;
         this.log = log;
         this.leases = leases;
         this.findings = findings;
         this.meter = meter;
-        this.makers = new int[(int) log.end() + 2];
+        this.writerByRevision = new int[(int) log.end() + 2];
         this.known = new long[history.size()];
         this.knownFrom = new int[history.size()];
     }
 
-    void invoked(int place, long position, int from) {
-        known[place] = position;
-        knownFrom[place] = from;
+    void invoked(int index, long revision, int from) {
+        known[index] = revision;
+        knownFrom[index] = from;
     }
 
     long knownAt(int invocation) {
@@ -81,8 +81,8 @@ final class ChangeSources {
     }
 
     /** Returns the index of the invocation that made a revision, or -1. */
-    int maker(long position) {
-        return makers[(int) position] - 1;
+    int writerOf(long revision) {
+        return writerByRevision[(int) revision] - 1;
     }
 
     /**
@@ -91,45 +91,45 @@ final class ChangeSources {
      * @param effect the changes that the write must have made
      * @return the violation, if the revision has another writer or other changes
      */
-    Optional<Suspect> acknowledged(int completion, long position, List<Entry> effect) {
+    Optional<PendingViolation> acknowledged(int completion, long revision, List<Entry> effect) {
         int invocation = history.pairOf(completion);
         Operation operation = history.get(invocation);
-        int other = maker(position);
+        int other = writerOf(revision);
         if (other >= 0) {
-            return Optional.of(new Suspect(
+            return Optional.of(new PendingViolation(
                             "revision-used-twice",
                             completion,
                             "Revision used twice: " + Witnesses.request(history.get(other)) + " and "
-                                    + Witnesses.request(operation) + " were both acknowledged at revision " + position,
+                                    + Witnesses.request(operation) + " were both acknowledged at revision " + revision,
                             null,
-                            position)
+                            revision)
                     .withCalls(List.of(other)));
         }
-        makers[(int) position] = invocation + 1;
-        if (effect.equals(log.at(position))) {
+        writerByRevision[(int) revision] = invocation + 1;
+        if (effect.equals(log.at(revision))) {
             return Optional.empty();
         }
-        return Optional.of(new Suspect(
+        return Optional.of(new PendingViolation(
                         "lost-write",
                         completion,
-                        "Lost write: " + Witnesses.request(operation) + " returned revision " + position
+                        "Lost write: " + Witnesses.request(operation) + " returned revision " + revision
                                 + Witnesses.time(history.get(completion)) + ", but watches delivered "
-                                + Entry.events(log.at(position), effect) + " for that revision; expected "
-                                + Entry.events(effect, log.at(position)),
+                                + Entry.events(log.at(revision), effect) + " for that revision; expected "
+                                + Entry.events(effect, log.at(revision)),
                         effect.isEmpty() ? null : effect.get(0).key(),
-                        position)
-                .withRevision(position));
+                        revision)
+                .withRevision(revision));
     }
 
     /** Returns the lowest revision written by a request that was sent after a history index. */
-    long firstWriteAfter(int place) {
+    long firstWriteAfter(int index) {
         if (firstWrites == null) {
             long[] lowest = new long[history.size() + 1];
             Arrays.fill(lowest, Long.MAX_VALUE);
-            for (int position = 1; position <= log.end(); position++) {
-                int maker = makers[position] - 1;
-                if (maker >= 0) {
-                    lowest[maker] = Math.min(lowest[maker], position);
+            for (int revision = 1; revision <= log.end(); revision++) {
+                int writerOf = writerByRevision[revision] - 1;
+                if (writerOf >= 0) {
+                    lowest[writerOf] = Math.min(lowest[writerOf], revision);
                 }
             }
             for (int i = history.size() - 1; i >= 0; i--) {
@@ -137,76 +137,78 @@ final class ChangeSources {
             }
             firstWrites = lowest;
         }
-        return firstWrites[place + 1];
+        return firstWrites[index + 1];
     }
 
     /** Attributes the changes that were not acknowledged, and returns the violations that this reveals. */
-    List<Suspect> settle() {
-        List<Long> open = new ArrayList<>();
+    List<PendingViolation> attributeRemaining() {
+        List<Long> unattributed = new ArrayList<>();
         Map<String, List<Integer>> writers = new HashMap<>();
-        for (long position = 1; position <= log.end(); position++) {
-            if (makers[(int) position] == 0 && !log.at(position).isEmpty()) {
-                open.add(position);
-                log.at(position).stream()
+        for (long revision = 1; revision <= log.end(); revision++) {
+            if (writerByRevision[(int) revision] == 0 && !log.at(revision).isEmpty()) {
+                unattributed.add(revision);
+                log.at(revision).stream()
                         .filter(change -> change.value() != null)
                         .forEach(change -> writers.put(change.value(), new ArrayList<>()));
             }
         }
-        if (open.isEmpty()) {
-            return suspects;
+        if (unattributed.isEmpty()) {
+            return violations;
         }
         List<Attempt> attempts = attempts(writers);
         Map<Long, List<Attempt>> candidates = new LinkedHashMap<>();
-        for (long position : open) {
-            List<Entry> changes = log.at(position);
-            long lease = leaseThatEnded(position, changes);
+        for (long revision : unattributed) {
+            List<Entry> changes = log.at(revision);
+            long lease = leaseThatEnded(revision, changes);
             long early = lease == 0
                     ? 0
                     : leases.early(
-                            lease, position, history.get(log.toldAt(position)).time());
-            if (changes.stream().allMatch(change -> madeByLocks(change, position)) || (lease != 0 && early == 0)) {
+                            lease,
+                            revision,
+                            history.get(log.deliveredAt(revision)).time());
+            if (changes.stream().allMatch(change -> madeByLocks(change, revision)) || (lease != 0 && early == 0)) {
                 continue;
             }
             Entry written = changes.stream()
                     .filter(change -> change.value() != null)
                     .findFirst()
                     .orElse(null);
-            List<Integer> places = written == null ? List.of() : writers.getOrDefault(written.value(), List.of());
-            List<Attempt> possible = !places.isEmpty()
+            List<Integer> indexes = written == null ? List.of() : writers.getOrDefault(written.value(), List.of());
+            List<Attempt> possible = !indexes.isEmpty()
                     ? List.of()
                     : attempts.stream()
-                            .filter(attempt -> attempt.place < log.toldAt(position)
-                                    && known[attempt.place] < position
-                                    && makes(attempt.request, position))
+                            .filter(attempt -> attempt.index < log.deliveredAt(revision)
+                                    && known[attempt.index] < revision
+                                    && makes(attempt.request, revision))
                             .toList();
             if (written != null && possible.isEmpty()) {
-                written(position, written, places);
+                written(revision, written, indexes);
                 continue;
             }
             if (early > 0 && possible.isEmpty()) {
-                suspect(
+                violation(
                                 "lease-expired-early",
-                                position,
-                                "Lease expired early at revision " + position + ": " + delivery(position, changes)
-                                        + ", when lease " + lease + " had at least " + Amounts.duration(early)
+                                revision,
+                                "Lease expired early at revision " + revision + ": " + delivery(revision, changes)
+                                        + ", when lease " + lease + " had at least " + Formats.duration(early)
                                         + " of its TTL left",
-                                NOBODY,
+                                NO_WRITER,
                                 changes.get(0))
                         .withLease(lease)
                         .withCalls(leases.binding(
                                 lease,
-                                position,
-                                history.get(log.toldAt(position)).time()));
+                                revision,
+                                history.get(log.deliveredAt(revision)).time()));
                 continue;
             }
-            candidates.put(position, possible);
+            candidates.put(revision, possible);
         }
-        dealOut(candidates);
-        return suspects;
+        matchAttempts(candidates);
+        return violations;
     }
 
     /** An indeterminate request that may have deleted or appended. */
-    private record Attempt(int place, StoreRequest request) {}
+    private record Attempt(int index, StoreRequest request) {}
 
     /**
      * Scans all write requests.
@@ -235,12 +237,13 @@ final class ChangeSources {
                         .add(i);
             }
             for (String value : values(request, new ArrayList<>())) {
-                List<Integer> places = writers.get(value);
-                if (places != null && !places.contains(i)) {
-                    places.add(i);
+                List<Integer> indexes = writers.get(value);
+                if (indexes != null && !indexes.contains(i)) {
+                    indexes.add(i);
                 }
             }
-            if (unanswered(i) && (request instanceof Delete || request instanceof Append || request instanceof Txn)) {
+            if (isIndeterminate(i)
+                    && (request instanceof Delete || request instanceof Append || request instanceof Txn)) {
                 attempts.add(new Attempt(i, request));
             }
         }
@@ -261,37 +264,37 @@ final class ChangeSources {
         return into;
     }
 
-    private boolean unanswered(int invocation) {
+    private boolean isIndeterminate(int invocation) {
         int completion = history.pairOf(invocation);
         return completion == History.NONE || history.get(completion).type() == Operation.Type.INFO;
     }
 
     /** Returns whether the request, executed just before a revision, makes exactly the changes of that revision. */
-    private boolean makes(StoreRequest request, long position) {
-        return effect(request, position).equals(log.at(position));
+    private boolean makes(StoreRequest request, long revision) {
+        return effect(request, revision).equals(log.at(revision));
     }
 
     /** Returns the changes that the request makes if it is executed just before a revision. */
-    private List<Entry> effect(StoreRequest request, long position) {
-        meter.work(WORK_OF_A_TRY);
-        return Execution.of(log, position - 1, request, null).changes();
+    private List<Entry> effect(StoreRequest request, long revision) {
+        meter.work(WORK_PER_EXECUTION);
+        return Execution.of(log, revision - 1, request, null).changes();
     }
 
-    private void written(long position, Entry change, List<Integer> writers) {
+    private void written(long revision, Entry change, List<Integer> writers) {
         if (writers.isEmpty()) {
-            suspect(
+            violation(
                     "unexpected-write",
-                    position,
-                    "Unexpected write at revision " + position + ": " + delivery(position, List.of(change))
+                    revision,
+                    "Unexpected write at revision " + revision + ": " + delivery(revision, List.of(change))
                             + ", which no client wrote",
-                    NOBODY,
+                    NO_WRITER,
                     change);
             return;
         }
         int writer = writers.get(0);
         Operation invocation = history.get(writer);
         if (writers.size() > 1) {
-            findings.unfit(
+            findings.malformed(
                     invocation,
                     "another request also wrote '" + change.value()
                             + "', so the change cannot be attributed; use unique values");
@@ -300,38 +303,38 @@ final class ChangeSources {
         StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
         String subject = Witnesses.request(invocation);
         String itsEvent = request instanceof Put ? "" : "its " + change.event() + " ";
-        if (!unanswered(writer)) {
+        if (!isIndeterminate(writer)) {
             Operation completion = history.get(history.pairOf(writer));
             if (completion.type() == Operation.Type.FAIL) {
                 String message = "Failed write applied: " + subject + " failed" + Witnesses.time(completion) + ", but "
-                        + itsEvent + "appears at revision " + position;
-                suspect("failed-write-applied", position, message, writer, change);
+                        + itsEvent + "appears at revision " + revision;
+                violation("failed-write-applied", revision, message, writer, change);
             } else {
                 Object returned = completion.value() instanceof Map<?, ?> response ? response.get("at") : null;
                 String message = "Write applied twice: " + subject + " was acknowledged"
                         + (returned == null ? "" : " at revision " + returned) + " and " + itsEvent
-                        + "also appears at revision " + position;
-                suspect("write-applied-twice", position, message, writer, change);
+                        + "also appears at revision " + revision;
+                violation("write-applied-twice", revision, message, writer, change);
             }
             return;
         }
-        if (taken.containsKey(writer)) {
-            suspect(
+        if (appliedAt.containsKey(writer)) {
+            violation(
                             "write-applied-twice",
-                            position,
-                            "Write applied twice: " + subject + " was applied at revision " + taken.get(writer)
-                                    + " and " + itsEvent + "also appears at revision " + position,
+                            revision,
+                            "Write applied twice: " + subject + " was applied at revision " + appliedAt.get(writer)
+                                    + " and " + itsEvent + "also appears at revision " + revision,
                             writer,
                             change)
-                    .withRevision(Objects.requireNonNull(taken.get(writer)));
-        } else if (!makes(request, position)) {
-            List<Entry> right = effect(request, position);
-            suspect(
+                    .withRevision(Objects.requireNonNull(appliedAt.get(writer)));
+        } else if (!makes(request, revision)) {
+            List<Entry> expected = effect(request, revision);
+            violation(
                             "torn-write",
-                            position,
-                            "Torn write at revision " + position + ": watches delivered "
-                                    + Entry.events(log.at(position), right) + " for " + subject + "; expected "
-                                    + Entry.events(right, log.at(position)),
+                            revision,
+                            "Torn write at revision " + revision + ": watches delivered "
+                                    + Entry.events(log.at(revision), expected) + " for " + subject + "; expected "
+                                    + Entry.events(expected, log.at(revision)),
                             writer,
                             change)
                     .withState(
@@ -340,32 +343,32 @@ final class ChangeSources {
                                             .map(Comparison::keys)
                                             .toList()
                                     : List.of());
-        } else if (known[writer] >= position) {
-            suspect(
+        } else if (known[writer] >= revision) {
+            violation(
                             "write-out-of-order",
-                            position,
-                            "Write out of order: " + subject + " was applied at revision " + position + ", but "
+                            revision,
+                            "Write out of order: " + subject + " was applied at revision " + revision + ", but "
                                     + Witnesses.alreadyReturned(history.get(knownFrom[writer]), known[writer]),
                             writer,
                             change)
                     .withResponse(knownFrom[writer], known[writer]);
         }
-        taken.putIfAbsent(writer, position);
-        makers[(int) position] = writer + 1;
+        appliedAt.putIfAbsent(writer, revision);
+        writerByRevision[(int) revision] = writer + 1;
     }
 
     /**
      * Returns whether the lock service made a change: it creates a waiter's key, and deletes the key when the client
      * releases the lock or gives up.
      */
-    private boolean madeByLocks(Entry change, long position) {
-        int told = log.toldAt(position);
+    private boolean madeByLocks(Entry change, long revision) {
+        int deliveryIndex = log.deliveredAt(revision);
         List<Integer> waits = waiting.getOrDefault(change.key(), List.of());
         if (!change.deleted()) {
-            return waits.stream().anyMatch(place -> place < told);
+            return waits.stream().anyMatch(index -> index < deliveryIndex);
         }
-        return releases.getOrDefault(change.key(), List.of()).stream().anyMatch(place -> place < told)
-                || waits.stream().anyMatch(place -> place < told && !acknowledged(place));
+        return releases.getOrDefault(change.key(), List.of()).stream().anyMatch(index -> index < deliveryIndex)
+                || waits.stream().anyMatch(index -> index < deliveryIndex && !acknowledged(index));
     }
 
     private boolean acknowledged(int invocation) {
@@ -374,68 +377,69 @@ final class ChangeSources {
     }
 
     /** Returns the lease if the changes delete exactly its keys, otherwise 0. */
-    private long leaseThatEnded(long position, List<Entry> changes) {
-        Entry first = log.get(changes.get(0).key(), position - 1);
+    private long leaseThatEnded(long revision, List<Entry> changes) {
+        Entry first = log.get(changes.get(0).key(), revision - 1);
         if (first == null || first.lease() == 0 || !changes.stream().allMatch(Entry::deleted)) {
             return 0;
         }
-        Set<String> gone = new HashSet<>();
-        changes.forEach(change -> gone.add(change.key()));
+        Set<String> deletedKeys = new HashSet<>();
+        changes.forEach(change -> deletedKeys.add(change.key()));
         Set<String> all = new HashSet<>();
-        log.ofLease(first.lease(), position - 1).forEach(entry -> all.add(entry.key()));
-        return gone.equals(all) ? first.lease() : 0;
+        log.ofLease(first.lease(), revision - 1).forEach(entry -> all.add(entry.key()));
+        return deletedKeys.equals(all) ? first.lease() : 0;
     }
 
     /** Matches each revision to a distinct attempt, using augmenting paths. An unmatched revision is a violation. */
-    private void dealOut(Map<Long, List<Attempt>> candidates) {
-        Map<Integer, Long> given = new HashMap<>();
-        candidates.forEach((position, possible) -> {
-            if (!find(position, candidates, given, new HashSet<>())) {
-                Entry change = log.at(position).get(0);
-                Suspect unasked = suspect(
+    private void matchAttempts(Map<Long, List<Attempt>> candidates) {
+        Map<Integer, Long> assignments = new HashMap<>();
+        candidates.forEach((revision, possible) -> {
+            if (!augment(revision, candidates, assignments, new HashSet<>())) {
+                Entry change = log.at(revision).get(0);
+                PendingViolation unexplained = violation(
                         "unexpected-write",
-                        position,
-                        "Unexpected change at revision " + position + ": " + delivery(position, log.at(position))
+                        revision,
+                        "Unexpected change at revision " + revision + ": " + delivery(revision, log.at(revision))
                                 + (possible.isEmpty()
                                         ? ", which no client requested"
                                         : ", but every request that could have made it is needed to explain another change"),
-                        NOBODY,
+                        NO_WRITER,
                         change);
                 for (Attempt attempt : possible) {
-                    unasked.withCalls(List.of(attempt.place));
-                    Optional.ofNullable(given.get(attempt.place)).ifPresent(unasked::withRevision);
+                    unexplained.withCalls(List.of(attempt.index));
+                    Optional.ofNullable(assignments.get(attempt.index)).ifPresent(unexplained::withRevision);
                 }
             }
         });
         firstWriteAfter(0); // Compute this from the certain writers, before the merely possible ones are added.
-        given.forEach((place, position) -> makers[position.intValue()] = place + 1);
+        assignments.forEach((index, revision) -> writerByRevision[revision.intValue()] = index + 1);
     }
 
-    private boolean find(
-            long position, Map<Long, List<Attempt>> candidates, Map<Integer, Long> given, Set<Integer> tried) {
-        for (Attempt attempt : Objects.requireNonNull(candidates.get(position))) {
-            if (taken.containsKey(attempt.place) || !tried.add(attempt.place)) {
+    private boolean augment(
+            long revision, Map<Long, List<Attempt>> candidates, Map<Integer, Long> assignments, Set<Integer> tried) {
+        for (Attempt attempt : Objects.requireNonNull(candidates.get(revision))) {
+            if (appliedAt.containsKey(attempt.index) || !tried.add(attempt.index)) {
                 continue;
             }
-            Long other = given.get(attempt.place);
-            if (other == null || find(other, candidates, given, tried)) {
-                given.put(attempt.place, position);
+            Long other = assignments.get(attempt.index);
+            if (other == null || augment(other, candidates, assignments, tried)) {
+                assignments.put(attempt.index, revision);
                 return true;
             }
         }
         return false;
     }
 
-    private String delivery(long position, List<Entry> events) {
-        Operation response = history.get(log.toldAt(position));
+    private String delivery(long revision, List<Entry> events) {
+        Operation response = history.get(log.deliveredAt(revision));
         return Witnesses.watcher(response) + " delivered " + Entry.events(events) + Witnesses.time(response);
     }
 
-    private Suspect suspect(String title, long position, String words, int writer, Entry change) {
-        Suspect suspect = new Suspect(title, log.toldAt(position), words, change.key(), position - 1)
-                .withRevision(position)
-                .withCalls(writer == NOBODY ? List.of() : List.of(writer));
-        suspects.add(suspect);
-        return suspect;
+    private PendingViolation violation(String title, long revision, String message, int writer, Entry change) {
+        PendingViolation violation = new PendingViolation(
+                        title, log.deliveredAt(revision), message, change.key(), revision - 1)
+                .withRevision(revision)
+                .withCalls(writer == NO_WRITER ? List.of() : List.of(writer));
+        violations.add(violation);
+        return violation;
     }
 }

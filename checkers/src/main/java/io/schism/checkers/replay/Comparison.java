@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record Comparison(
         String key,
         Column column,
-        Sign sign,
+        Operator sign,
         Object operand,
         @Nullable String end) {
     public Comparison {
@@ -30,28 +30,28 @@ public record Comparison(
     }
 
     /** Creates a condition on a single key. */
-    public Comparison(String key, Column column, Sign sign, Object operand) {
+    public Comparison(String key, Column column, Operator sign, Object operand) {
         this(key, column, sign, operand, null);
     }
 
     /** Returns the keys that this condition reads. */
-    public Keys keys() {
-        return new Keys(key, end);
+    public KeyRange keys() {
+        return new KeyRange(key, end);
     }
 
     /** Returns the condition that the key has this value. */
     public static Comparison valueIs(String key, String value) {
-        return new Comparison(key, Column.VALUE, Sign.EQUAL, value);
+        return new Comparison(key, Column.VALUE, Operator.EQUAL, value);
     }
 
     /** Returns the condition that the key has this mod_revision; 0 means that the key does not exist. */
-    public static Comparison writtenAt(String key, long position) {
-        return new Comparison(key, Column.MODIFIED, Sign.EQUAL, position);
+    public static Comparison modRevisionIs(String key, long revision) {
+        return new Comparison(key, Column.MODIFIED, Operator.EQUAL, revision);
     }
 
     /** Returns the condition that the key has this version; 0 means that the key does not exist. */
     public static Comparison versionIs(String key, long version) {
-        return new Comparison(key, Column.VERSION, Sign.EQUAL, version);
+        return new Comparison(key, Column.VERSION, Operator.EQUAL, version);
     }
 
     /** Returns the condition that the key does not exist. */
@@ -61,7 +61,7 @@ public record Comparison(
 
     /** Returns the condition that the key exists. */
     public static Comparison present(String key) {
-        return new Comparison(key, Column.VERSION, Sign.GREATER, 0L);
+        return new Comparison(key, Column.VERSION, Operator.GREATER, 0L);
     }
 
     static Comparison of(@Nullable Object json) {
@@ -73,7 +73,7 @@ public record Comparison(
             return new Comparison(
                     key,
                     Column.valueOf(column.toUpperCase(Locale.ROOT)),
-                    Sign.of(list.get(2)),
+                    Operator.of(list.get(2)),
                     list.get(3),
                     list.size() == 5 ? (String) list.get(4) : null);
         }
@@ -99,8 +99,8 @@ public record Comparison(
                         && entry.value() != null
                         && sign.holds(entry.value().compareTo((String) operand));
             case VERSION -> holds(entry == null ? 0 : entry.version());
-            case CREATED -> holds(entry == null ? 0 : entry.created());
-            case MODIFIED -> holds(entry == null ? 0 : entry.modified());
+            case CREATED -> holds(entry == null ? 0 : entry.createRevision());
+            case MODIFIED -> holds(entry == null ? 0 : entry.modRevision());
             case KEY -> throw new IllegalStateException("keys are not compared");
         };
     }
@@ -111,11 +111,11 @@ public record Comparison(
 
     @Override
     public String toString() {
-        return column.fieldName() + "(" + keys() + ") " + sign.text + " " + Entry.shortened(operand.toString());
+        return column.fieldName() + "(" + keys() + ") " + sign.text + " " + Entry.abbreviate(operand.toString());
     }
 
     /** The comparison operator. */
-    public enum Sign {
+    public enum Operator {
         EQUAL("="),
         NOT_EQUAL("!="),
         GREATER(">"),
@@ -123,12 +123,12 @@ public record Comparison(
 
         private final String text;
 
-        Sign(String text) {
+        Operator(String text) {
             this.text = text;
         }
 
-        private static Sign of(@Nullable Object text) {
-            for (Sign sign : values()) {
+        private static Operator of(@Nullable Object text) {
+            for (Operator sign : values()) {
                 if (sign.text.equals(text)) {
                     return sign;
                 }

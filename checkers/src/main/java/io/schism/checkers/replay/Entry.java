@@ -14,25 +14,26 @@ import org.jspecify.annotations.Nullable;
  * it. In a history it is a list: {@code [key, modified]} for a deletion, otherwise {@code [key, modified, value,
  * version, created]}, followed by the lease if there is one. Immutable.
  *
- * @param modified the mod_revision
+ * @param modRevision the mod_revision
  * @param value the value, or null if the key was deleted
  * @param version the number of writes since the key was created, starting at 1; 0 for a deletion
- * @param created the create_revision; 0 for a deletion
- * @param lease the ID of the attached lease, 0 for none, or {@link #UNTOLD}
+ * @param createRevision the create_revision; 0 for a deletion
+ * @param lease the ID of the attached lease, 0 for none, or {@link #UNKNOWN_LEASE}
  */
-public record Entry(String key, long modified, @Nullable String value, long version, long created, long lease) {
+public record Entry(
+        String key, long modRevision, @Nullable String value, long version, long createRevision, long lease) {
     /** The lease ID of an entry whose store does not report leases. */
-    public static final long UNTOLD = -1;
+    public static final long UNKNOWN_LEASE = -1;
 
-    private static final int LONGEST_SHOWN = 80;
+    private static final int MAX_DISPLAYED_LENGTH = 80;
 
     public Entry {
         Objects.requireNonNull(key, "key");
     }
 
     /** Returns the event that deletes a key at a revision. */
-    public static Entry deletion(String key, long position) {
-        return new Entry(key, position, null, 0, 0, 0);
+    public static Entry deletion(String key, long revision) {
+        return new Entry(key, revision, null, 0, 0, 0);
     }
 
     /** Returns whether this entry is a deletion. */
@@ -42,22 +43,22 @@ public record Entry(String key, long modified, @Nullable String value, long vers
 
     /** Returns a copy with an empty value, as a keys-only request returns it. */
     public Entry withoutValue() {
-        return new Entry(key, modified, "", version, created, lease);
+        return new Entry(key, modRevision, "", version, createRevision, lease);
     }
 
     /** Returns a copy whose lease is unknown. */
     public Entry withoutLease() {
-        return new Entry(key, modified, value, version, created, UNTOLD);
+        return new Entry(key, modRevision, value, version, createRevision, UNKNOWN_LEASE);
     }
 
     /** Returns the representation of this entry in a history. */
     public List<Object> json() {
         if (value == null) {
-            return List.of(key, modified);
+            return List.of(key, modRevision);
         }
         return lease == 0
-                ? List.of(key, modified, value, version, created)
-                : List.of(key, modified, value, version, created, lease);
+                ? List.of(key, modRevision, value, version, createRevision)
+                : List.of(key, modRevision, value, version, createRevision, lease);
     }
 
     /**
@@ -69,22 +70,22 @@ public record Entry(String key, long modified, @Nullable String value, long vers
         if (json instanceof List<?> list
                 && list.size() >= 2
                 && list.get(0) instanceof String key
-                && list.get(1) instanceof Long modified) {
+                && list.get(1) instanceof Long modRevision) {
             if (list.size() == 2) {
-                return deletion(key, modified);
+                return deletion(key, modRevision);
             }
             if (list.size() <= 6
                     && list.size() >= 5
                     && list.get(2) instanceof String value
                     && list.get(3) instanceof Long version
-                    && list.get(4) instanceof Long created
+                    && list.get(4) instanceof Long createRevision
                     && (list.size() == 5 || list.get(5) instanceof Long)) {
                 return new Entry(
                         key,
-                        modified,
+                        modRevision,
                         value,
                         version,
-                        created,
+                        createRevision,
                         list.size() == 5 ? 0 : (Long) Objects.requireNonNull(list.get(5)));
             }
         }
@@ -112,10 +113,10 @@ public record Entry(String key, long modified, @Nullable String value, long vers
     /** Formats this entry like {@link #toString}, and adds the fields that distinguish it from a similar entry. */
     String describe(@Nullable Entry other) {
         if (deleted()) {
-            return event() + " (mod_revision=" + modified + ")";
+            return event() + " (mod_revision=" + modRevision + ")";
         }
-        List<String> fields = new ArrayList<>(List.of("mod_revision=" + modified, "version=" + version));
-        if (other != null && modified == other.modified && version == other.version) {
+        List<String> fields = new ArrayList<>(List.of("mod_revision=" + modRevision, "version=" + version));
+        if (other != null && modRevision == other.modRevision && version == other.version) {
             fields.addAll(differences(other));
         }
         return pair() + " (" + String.join(", ", fields) + ")";
@@ -127,13 +128,13 @@ public record Entry(String key, long modified, @Nullable String value, long vers
     }
 
     private String pair() {
-        return value == null || value.isEmpty() ? key : key + "=" + shortened(value);
+        return value == null || value.isEmpty() ? key : key + "=" + abbreviate(value);
     }
 
     /** Abbreviates a long value to its two ends and its length. */
-    static String shortened(String value) {
+    static String abbreviate(String value) {
         int length = value.length();
-        return length <= LONGEST_SHOWN
+        return length <= MAX_DISPLAYED_LENGTH
                 ? value
                 : value.substring(0, 20) + "…" + value.substring(length - 20) + " (" + length + " characters)";
     }
@@ -150,8 +151,8 @@ public record Entry(String key, long modified, @Nullable String value, long vers
         if (version != other.version) {
             fields.add("version=" + version);
         }
-        if (created != other.created) {
-            fields.add("create_revision=" + created);
+        if (createRevision != other.createRevision) {
+            fields.add("create_revision=" + createRevision);
         }
         if (lease != other.lease) {
             fields.add("lease=" + lease);
@@ -175,7 +176,7 @@ public record Entry(String key, long modified, @Nullable String value, long vers
     }
 
     /** Formats key-value pairs, each with the fields that distinguish it from its counterpart. */
-    static String words(List<Entry> entries, List<Entry> others) {
+    static String describeAll(List<Entry> entries, List<Entry> others) {
         return IntStream.range(0, entries.size())
                 .mapToObj(i -> entries.get(i).describe(i < others.size() ? others.get(i) : null))
                 .collect(Collectors.joining(", ", "[", "]"));

@@ -1,16 +1,16 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.watch.Watch;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +37,7 @@ public final class EtcdReport {
 
     private final List<ReportedRequest> requests = new ArrayList<>();
     private final List<WatchStream> watches = new ArrayList<>();
-    private long leftOut;
+    private long skipped;
 
     /** One watch, from its request to its last response. */
     record WatchStream(Fields request, List<Fields> responses) {
@@ -51,7 +51,7 @@ public final class EtcdReport {
     }
 
     /** Returns whether a file that starts with this text belongs to a report. */
-    public static boolean begins(String head) {
+    public static boolean isReportFile(String head) {
         return head.matches(
                 "(?s)\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input\"\\s*:\\s*\\{\\s*\"Type"
                         + "(?!\"\\s*:\\s*(?i:\\d|\"(get|put|append|read|write|delete|cas)\"))|Request\"\\s*:\\s*\\{\\s*\"Key)\".*");
@@ -69,7 +69,7 @@ public final class EtcdReport {
             if (fields.get("Input") != null) {
                 ReportedRequest request = ReportedRequest.of(fields);
                 if (request == null) {
-                    leftOut++;
+                    skipped++;
                 } else {
                     requests.add(request);
                 }
@@ -77,7 +77,7 @@ public final class EtcdReport {
                 WatchStream watch = new WatchStream(
                         Fields.of(fields.get("Request")),
                         fields.list("Responses").stream().map(Fields::of).toList());
-                watch(watch, 0, new Moments()); // Validate now, while the line number is known.
+                watch(watch, 0, new TimedOperations()); // Validate now, while the line number is known.
                 watches.add(watch);
             }
         });
@@ -86,10 +86,10 @@ public final class EtcdReport {
     // ---- the history
 
     /** An operation and its time. At equal times invocations sort first, so that the calls count as concurrent. */
-    private record Moment(long time, boolean first, Operation operation) {}
+    private record TimedOperation(long time, boolean first, Operation operation) {}
 
-    private static final class Moments {
-        private final List<Moment> all = new ArrayList<>();
+    private static final class TimedOperations {
+        private final List<TimedOperation> all = new ArrayList<>();
 
         void add(
                 long time,
@@ -99,11 +99,11 @@ public final class EtcdReport {
                 String f,
                 @Nullable Object value,
                 @Nullable Object error) {
-            all.add(new Moment(time, first, new Operation(0, time, process, type, f, null, value, error)));
+            all.add(new TimedOperation(time, first, new Operation(0, time, process, type, f, null, value, error)));
         }
 
         List<Operation> sorted() {
-            all.sort(Comparator.comparingLong(Moment::time).thenComparing(moment -> !moment.first()));
+            all.sort(Comparator.comparingLong(TimedOperation::time).thenComparing(moment -> !moment.first()));
             List<Operation> operations = new ArrayList<>(all.size());
             all.forEach(moment -> operations.add(moment.operation().withIndex(operations.size())));
             return operations;
@@ -117,11 +117,11 @@ public final class EtcdReport {
      */
     public RecordedHistory history() {
         ReportedLog log = new ReportedLog(requests, watches);
-        Moments moments = new Moments();
-        int free = 0;
+        TimedOperations moments = new TimedOperations();
+        int nextProcess = 0;
         long end = 0;
         for (ReportedRequest request : requests) {
-            free = Math.max(free, request.client() + 1);
+            nextProcess = Math.max(nextProcess, request.client() + 1);
             end = Math.max(end, request.end());
             String f = request.input().f();
             boolean ok = request.outcome() == Operation.Type.OK;
@@ -133,58 +133,58 @@ public final class EtcdReport {
                     request.client(),
                     request.outcome(),
                     f,
-                    ok ? request.answer(log).json() : value,
+                    ok ? request.response(log).json() : value,
                     request.error());
         }
         for (WatchStream watch : watches) {
-            end = Math.max(end, watch(watch, free++, moments));
+            end = Math.max(end, watch(watch, nextProcess++, moments));
             if (watch.ofAllKeys()) {
-                changes(watch, free++, log, moments);
+                changes(watch, nextProcess++, log, moments);
             }
         }
-        Optional<Told> rest = log.rest();
+        Optional<WatchResponse> rest = log.rest();
         if (rest.isPresent()) {
-            addChanges(log.restFrom(), rest.get(), free, end + 1, moments);
+            addChanges(log.restFrom(), rest.get(), nextProcess, end + 1, moments);
         }
         return new RecordedHistory(History.of(moments.sorted()), Optional.empty(), notes());
     }
 
     private List<String> notes() {
         return List.of("lease expiration was not checked, because the report has no TTLs"
-                + (leftOut == 0 ? "" : "; skipped " + Amounts.count(leftOut, "compact or defragment request")));
+                + (skipped == 0 ? "" : "; skipped " + Formats.count(skipped, "compact or defragment request")));
     }
 
-    private static void addChanges(long from, Told batch, int process, long time, Moments moments) {
+    private static void addChanges(long from, WatchResponse batch, int process, long time, TimedOperations moments) {
         moments.add(time, false, process, Operation.Type.INVOKE, "changes", new Changes(from, false).json(), null);
         moments.add(time, false, process, Operation.Type.OK, "changes", batch.json(), null);
     }
 
     /** Adds one {@code changes} operation per response, covering the revisions since the previous response. */
-    private static void changes(WatchStream watch, int process, ReportedLog log, Moments moments) {
+    private static void changes(WatchStream watch, int process, ReportedLog log, TimedOperations moments) {
         // Revision 1 is the empty store, so a watch from revision 2 is complete.
         long next = watch.from() == 2 ? 1 : watch.from();
         for (Fields response : watch.responses()) {
-            List<Entry> changes = log.told(response);
+            List<Entry> changes = log.events(response);
             long last = changes.isEmpty()
                     ? response.flag("IsProgressNotify") ? response.number("Revision", 0) : 0
-                    : changes.get(changes.size() - 1).modified();
+                    : changes.get(changes.size() - 1).modRevision();
             if (last == 0) {
                 continue;
             }
             long from =
-                    next == 0 ? changes.isEmpty() ? last + 1 : changes.get(0).modified() : next;
-            addChanges(from, new Told(last, changes), process, response.number("Time", 0), moments);
+                    next == 0 ? changes.isEmpty() ? last + 1 : changes.get(0).modRevision() : next;
+            addChanges(from, new WatchResponse(last, changes), process, response.number("Time", 0), moments);
             next = Math.max(from, last + 1);
         }
     }
 
     /** Adds one operation with all responses of a watch, and returns the time of the last response. */
-    private static long watch(WatchStream watch, int process, Moments moments) {
-        Map<String, Object> asked = new LinkedHashMap<>();
-        asked.put("key", watch.request().text("Key", ""));
-        asked.put("prefix", watch.request().flag("WithPrefix"));
-        asked.put("from", watch.from());
-        asked.put("previous", watch.request().flag("WithPrevKV"));
+    private static long watch(WatchStream watch, int process, TimedOperations moments) {
+        Map<String, Object> request = new LinkedHashMap<>();
+        request.put("key", watch.request().text("Key", ""));
+        request.put("prefix", watch.request().flag("WithPrefix"));
+        request.put("from", watch.from());
+        request.put("previous", watch.request().flag("WithPrevKV"));
         List<Object> responses = new ArrayList<>();
         long begin = Long.MAX_VALUE;
         long end = 0;
@@ -194,45 +194,45 @@ public final class EtcdReport {
             end = Math.max(end, time);
             List<Object> events = new ArrayList<>();
             response.list("Events").forEach(event -> events.add(event(Fields.of(event))));
-            Map<String, Object> told = new LinkedHashMap<>();
-            told.put("revision", response.number("Revision", 0));
-            told.put("progress", response.flag("IsProgressNotify"));
-            told.put("events", events);
-            responses.add(told);
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("revision", response.number("Revision", 0));
+            json.put("progress", response.flag("IsProgressNotify"));
+            json.put("events", events);
+            responses.add(json);
         }
-        Map<String, Object> value = new LinkedHashMap<>(asked);
+        Map<String, Object> value = new LinkedHashMap<>(request);
         value.put("responses", responses);
-        moments.add(Math.min(begin, end), false, process, Operation.Type.INVOKE, WATCH, asked, null);
+        moments.add(Math.min(begin, end), false, process, Operation.Type.INVOKE, WATCH, request, null);
         moments.add(end, false, process, Operation.Type.OK, WATCH, value, null);
         return end;
     }
 
     private static Map<String, Object> event(Fields event) {
         boolean delete = event.text("Type").equals("delete-operation");
-        Map<String, Object> told = new LinkedHashMap<>();
-        told.put("type", delete ? "delete" : "put");
-        told.put("key", event.text("Key"));
-        told.put("revision", event.number("Revision"));
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("type", delete ? "delete" : "put");
+        json.put("key", event.text("Key"));
+        json.put("revision", event.number("Revision"));
         if (!delete) {
-            told.put("value", ReportedRequest.text(event.get("Value")));
+            json.put("value", ReportedRequest.text(event.get("Value")));
         }
-        told.put("create", event.flag("IsCreate"));
+        json.put("create", event.flag("IsCreate"));
         if (event.get("PrevValue") != null) {
-            told.put(
+            json.put(
                     "previous",
                     ReportedRequest.text(Fields.of(event.get("PrevValue")).get("Value")));
         }
-        return told;
+        return json;
     }
 
     // ---- the verdict
 
     /** Returns the checker for {@link #history}: {@link Replay} for requests and changes, {@link Watch} for watches. */
     public static Checker checker() {
-        return new Parts();
+        return new ReportChecker();
     }
 
-    private record Parts() implements Checker {
+    private record ReportChecker() implements Checker {
         @Override
         public String name() {
             return "store";
@@ -255,8 +255,8 @@ public final class EtcdReport {
                     : CheckResult.compose(name(), results);
         }
 
-        private static History part(History history, Predicate<Operation> wanted) {
-            return History.of(history.operations().stream().filter(wanted).toList());
+        private static History part(History history, Predicate<Operation> filter) {
+            return History.of(history.operations().stream().filter(filter).toList());
         }
     }
 }

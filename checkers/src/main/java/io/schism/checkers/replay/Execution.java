@@ -1,9 +1,5 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Written;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Delete;
@@ -12,6 +8,10 @@ import io.schism.checkers.replay.StoreRequest.Order;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,13 +31,13 @@ final class Execution {
     private final ChangeLog log;
     private final long base;
     /** The changes of this request so far, by key. A deleted key maps to its deletion. */
-    private final Map<String, Entry> own = new TreeMap<>();
+    private final Map<String, Entry> pending = new TreeMap<>();
 
     private final List<Entry> changes = new ArrayList<>();
-    private @Nullable Contradiction contradiction;
+    private @Nullable Mismatch mismatch;
 
     /** The keys that the current step reads; {@code revision} is the revision at which it reads them. */
-    private List<Keys> scope = List.of();
+    private List<KeyRange> scope = List.of();
 
     private long revision;
 
@@ -50,8 +50,8 @@ final class Execution {
      * @param scope the keys whose state decides the response
      * @param revision the revision of that state
      */
-    record Contradiction(
-            String observed, String expected, @Nullable String key, List<Keys> scope, long revision) {}
+    record Mismatch(
+            String observed, String expected, @Nullable String key, List<KeyRange> scope, long revision) {}
 
     private Execution(ChangeLog log, long base) {
         this.log = log;
@@ -62,11 +62,11 @@ final class Execution {
      * Executes a put, append, get, delete or transaction.
      *
      * @param base the revision whose state the request reads; its changes get the next revision
-     * @param given the actual response, or null if the request is indeterminate
+     * @param actual the actual response, or null if the request is indeterminate
      */
-    static Execution of(ChangeLog log, long base, StoreRequest request, @Nullable StoreAnswer given) {
+    static Execution of(ChangeLog log, long base, StoreRequest request, @Nullable StoreResponse actual) {
         Execution execution = new Execution(log, base);
-        execution.run(request, given);
+        execution.run(request, actual);
         return execution;
     }
 
@@ -76,68 +76,68 @@ final class Execution {
     }
 
     /** Returns the first mismatch in the response, or null if it is correct. */
-    @Nullable Contradiction contradiction() {
-        return contradiction;
+    @Nullable Mismatch mismatch() {
+        return mismatch;
     }
 
-    private void run(StoreRequest request, @Nullable StoreAnswer given) {
+    private void run(StoreRequest request, @Nullable StoreResponse actual) {
         revision = request instanceof Get old && old.at() > 0 ? old.at() : base;
         if (request instanceof Get get) {
             scope = List.of(get.keys());
-            read(get, (Found) given);
+            read(get, (GetResult) actual);
         } else if (request instanceof Put put) {
             scope = List.of();
-            write(put, (Written) given);
+            write(put, (PutResult) actual);
         } else if (request instanceof Append append) {
-            write(append.after(get(append.key())), (Written) given);
+            write(append.after(get(append.key())), (PutResult) actual);
         } else if (request instanceof Delete delete) {
             scope = List.of(delete.keys());
-            delete(delete, (Deleted) given);
+            delete(delete, (DeleteResult) actual);
         } else if (request instanceof Txn txn) {
             scope = txn.comparisons().stream().map(Comparison::keys).toList();
-            decide(txn, (Decided) given);
+            runTxn(txn, (TxnResult) actual);
         } else {
             throw new IllegalArgumentException(request + " reads and writes no keys");
         }
     }
 
-    private void write(Put put, @Nullable Written given) {
+    private void write(Put put, @Nullable PutResult actual) {
         Entry before = get(put.key());
-        if (given != null && !Objects.equals(given.previous(), put.previous() ? before : null)) {
-            contradict(
-                    prevKv(given.previous(), before),
-                    "expected " + prevKv(put.previous() ? before : null, given.previous()),
+        if (actual != null && !Objects.equals(actual.previous(), put.previous() ? before : null)) {
+            recordMismatch(
+                    prevKv(actual.previous(), before),
+                    "expected " + prevKv(put.previous() ? before : null, actual.previous()),
                     put.key());
         }
-        long position = base + 1;
+        long nextRevision = base + 1;
         change(new Entry(
                 put.key(),
-                position,
+                nextRevision,
                 put.value(),
                 before == null ? 1 : before.version() + 1,
-                before == null ? position : before.created(),
+                before == null ? nextRevision : before.createRevision(),
                 put.lease()));
     }
 
-    private void delete(Delete delete, @Nullable Deleted given) {
+    private void delete(Delete delete, @Nullable DeleteResult actual) {
         List<Entry> before = range(delete.keys());
-        if (given != null) {
-            count("deleted", given.count(), before.size(), delete.keys());
+        if (actual != null) {
+            count("deleted", actual.count(), before.size(), delete.keys());
             if (delete.previous()) {
-                compare(given.previous(), before);
+                compare(actual.previous(), before);
             }
         }
         before.forEach(entry -> change(Entry.deletion(entry.key(), base + 1)));
     }
 
-    private void decide(Txn txn, @Nullable Decided given) {
+    private void runTxn(Txn txn, @Nullable TxnResult actual) {
         // Comparisons, including those of nested transactions, see the state before the whole request.
         boolean holds = txn.comparisons().stream()
                 .allMatch(comparison -> comparison.holdsForAll(log.range(comparison.keys(), base)));
-        List<StoreAnswer> answers = given == null || given.succeeded() != holds ? List.of() : given.answers();
-        if (given != null && given.succeeded() != holds) {
-            contradict(
-                    "succeeded=" + given.succeeded(),
+        List<StoreResponse> responses = actual == null || actual.succeeded() != holds ? List.of() : actual.responses();
+        if (actual != null && actual.succeeded() != holds) {
+            recordMismatch(
+                    "succeeded=" + actual.succeeded(),
                     "expected succeeded=" + holds + ", because "
                             + (holds ? "all comparisons hold" : "a comparison does not hold"),
                     scope.size() == 1 && scope.get(0).end() == null
@@ -146,124 +146,127 @@ final class Execution {
         }
         List<StoreRequest> steps = holds ? txn.then() : txn.otherwise();
         for (int i = 0; i < steps.size(); i++) {
-            run(steps.get(i), answers.isEmpty() ? null : answers.get(i));
+            run(steps.get(i), responses.isEmpty() ? null : responses.get(i));
         }
     }
 
-    private void read(Get get, @Nullable Found given) {
-        if (given == null) {
+    private void read(Get get, @Nullable GetResult actual) {
+        if (actual == null) {
             return;
         }
         List<Entry> all = get.at() > 0 ? log.range(get.keys(), get.at()) : range(get.keys());
-        count("count", given.count(), all.size(), get.keys());
+        count("count", actual.count(), all.size(), get.keys());
         if (get.part() == Part.COUNT) {
             return;
         }
         int size = get.limit() > 0 ? (int) Math.min(get.limit(), all.size()) : all.size();
-        if (given.more() != (size < all.size())) {
-            contradict("more=" + given.more(), "expected more=" + !given.more(), null);
+        if (actual.more() != (size < all.size())) {
+            recordMismatch("more=" + actual.more(), "expected more=" + !actual.more(), null);
         }
-        List<Entry> right =
+        List<Entry> expected =
                 get.part() == Part.KEYS ? all.stream().map(Entry::withoutValue).toList() : all;
-        if (given.entries().stream().anyMatch(entry -> entry.lease() == Entry.UNTOLD)) {
-            right = right.stream().map(Entry::withoutLease).toList();
+        if (actual.entries().stream().anyMatch(entry -> entry.lease() == Entry.UNKNOWN_LEASE)) {
+            expected = expected.stream().map(Entry::withoutLease).toList();
         }
         if (get.order() == null || get.order().column() == Column.KEY) {
             boolean reversed = get.order() != null && get.order().descending();
-            List<Entry> inOrder = new ArrayList<>(right);
+            List<Entry> inOrder = new ArrayList<>(expected);
             if (reversed) {
                 Collections.reverse(inOrder);
             }
-            compare(given.entries(), inOrder.subList(0, size));
+            compare(actual.entries(), inOrder.subList(0, size));
         } else {
-            compareSorted(get.order(), given.entries(), right, size);
+            compareSorted(get.order(), actual.entries(), expected, size);
         }
     }
 
     /** Compares sorted entries. Ties may come in any order, and the limit may cut between them. */
-    private void compareSorted(Order order, List<Entry> given, List<Entry> all, int size) {
+    private void compareSorted(Order order, List<Entry> actual, List<Entry> all, int size) {
         Comparator<Entry> comparator = comparator(order);
         List<Entry> sorted = new ArrayList<>(all);
         sorted.sort(comparator);
-        Set<Entry> left = new HashSet<>(all);
-        boolean matches = given.size() == size;
+        Set<Entry> unmatched = new HashSet<>(all);
+        boolean matches = actual.size() == size;
         for (int i = 0; i < size && matches; i++) {
-            matches = left.remove(given.get(i)) && comparator.compare(given.get(i), sorted.get(i)) == 0;
+            matches = unmatched.remove(actual.get(i)) && comparator.compare(actual.get(i), sorted.get(i)) == 0;
         }
         if (!matches) {
             List<Entry> first = sorted.subList(0, size);
-            contradict(
-                    Entry.words(given, first),
-                    "expected " + Entry.words(first, given) + ", sorted by "
+            recordMismatch(
+                    Entry.describeAll(actual, first),
+                    "expected " + Entry.describeAll(first, actual) + ", sorted by "
                             + order.column().fieldName() + (order.descending() ? " in descending order" : ""),
                     null);
         }
     }
 
-    private void count(String field, long given, int right, Keys keys) {
-        if (given != right) {
-            contradict(
-                    field + "=" + given,
-                    keys.end() == null && right == 0 ? "the key did not exist" : "expected " + field + "=" + right,
+    private void count(String field, long actual, int expected, KeyRange keys) {
+        if (actual != expected) {
+            recordMismatch(
+                    field + "=" + actual,
+                    keys.end() == null && expected == 0
+                            ? "the key did not exist"
+                            : "expected " + field + "=" + expected,
                     keys.end() == null ? keys.first() : null);
         }
     }
 
-    private void compare(List<Entry> given, List<Entry> right) {
-        int common = Math.min(given.size(), right.size());
+    private void compare(List<Entry> actual, List<Entry> expected) {
+        int common = Math.min(actual.size(), expected.size());
         for (int i = 0; i < common; i++) {
-            Entry one = given.get(i);
-            Entry other = right.get(i);
-            if (one.equals(other)) {
+            Entry actualEntry = actual.get(i);
+            Entry other = expected.get(i);
+            if (actualEntry.equals(other)) {
                 continue;
             }
-            if (one.key().equals(other.key())) {
-                contradict(one.describe(other), "expected " + other.describe(one), one.key());
+            if (actualEntry.key().equals(other.key())) {
+                recordMismatch(
+                        actualEntry.describe(other), "expected " + other.describe(actualEntry), actualEntry.key());
             } else {
-                contradict(one.toString(), "expected " + other + " in its place", other.key());
+                recordMismatch(actualEntry.toString(), "expected " + other + " in its place", other.key());
             }
             return;
         }
-        if (given.size() > common) {
-            contradict(
-                    given.get(common).toString(),
+        if (actual.size() > common) {
+            recordMismatch(
+                    actual.get(common).toString(),
                     "expected no further key",
-                    given.get(common).key());
-        } else if (right.size() > common) {
-            contradict(
-                    "no entry for " + right.get(common).key(),
-                    "expected " + right.get(common),
-                    right.get(common).key());
+                    actual.get(common).key());
+        } else if (expected.size() > common) {
+            recordMismatch(
+                    "no entry for " + expected.get(common).key(),
+                    "expected " + expected.get(common),
+                    expected.get(common).key());
         }
     }
 
-    private void contradict(String observed, String expected, @Nullable String key) {
-        if (contradiction == null) {
-            contradiction = new Contradiction(observed, expected, key, key == null ? scope : List.of(), revision);
+    private void recordMismatch(String observed, String expected, @Nullable String key) {
+        if (mismatch == null) {
+            mismatch = new Mismatch(observed, expected, key, key == null ? scope : List.of(), revision);
         }
     }
 
     private void change(Entry entry) {
-        own.put(entry.key(), entry);
+        pending.put(entry.key(), entry);
         changes.add(entry);
     }
 
     private @Nullable Entry get(String key) {
-        Entry mine = own.get(key);
-        if (mine != null) {
-            return mine.deleted() ? null : mine;
+        Entry pendingEntry = pending.get(key);
+        if (pendingEntry != null) {
+            return pendingEntry.deleted() ? null : pendingEntry;
         }
         return log.get(key, base);
     }
 
-    private List<Entry> range(Keys keys) {
-        List<Entry> standing = log.range(keys, base);
-        if (own.isEmpty()) {
-            return standing;
+    private List<Entry> range(KeyRange keys) {
+        List<Entry> existing = log.range(keys, base);
+        if (pending.isEmpty()) {
+            return existing;
         }
         Map<String, Entry> all = new TreeMap<>();
-        standing.forEach(entry -> all.put(entry.key(), entry));
-        own.forEach((key, entry) -> {
+        existing.forEach(entry -> all.put(entry.key(), entry));
+        pending.forEach((key, entry) -> {
             if (keys.contains(key)) {
                 all.put(key, entry);
             }

@@ -31,22 +31,22 @@ final class Fields {
         if (object.get(name) instanceof String text) {
             return text;
         }
-        throw wrong(name, "a string");
+        throw typeError(name, "a string");
     }
 
-    String text(String name, String otherwise) {
-        return object.get(name) == null ? otherwise : text(name);
+    String text(String name, String defaultValue) {
+        return object.get(name) == null ? defaultValue : text(name);
     }
 
     long number(String name) {
         if (object.get(name) instanceof Long number) {
             return number;
         }
-        throw wrong(name, "an integer");
+        throw typeError(name, "an integer");
     }
 
-    long number(String name, long otherwise) {
-        return object.get(name) == null ? otherwise : number(name);
+    long number(String name, long defaultValue) {
+        return object.get(name) == null ? defaultValue : number(name);
     }
 
     boolean flag(String name) {
@@ -61,12 +61,12 @@ final class Fields {
         if (value instanceof List<?> list) {
             return list;
         }
-        throw wrong(name, "a list");
+        throw typeError(name, "a list");
     }
 
-    private IllegalArgumentException wrong(String name, String wanted) {
+    private IllegalArgumentException typeError(String name, String expectedType) {
         return new IllegalArgumentException(
-                "'" + name + "' (" + object.get(name) + ") must be " + wanted + " in " + object);
+                "'" + name + "' (" + object.get(name) + ") must be " + expectedType + " in " + object);
     }
 
     /** Builds a JSON object and omits members that have their default value. */
@@ -78,8 +78,8 @@ final class Fields {
             return this;
         }
 
-        Builder unless(Object standard, String name, @Nullable Object value) {
-            if (value != null && !value.equals(standard)) {
+        Builder putUnlessDefault(Object defaultValue, String name, @Nullable Object value) {
+            if (value != null && !value.equals(defaultValue)) {
                 object.put(name, value);
             }
             return this;

@@ -1,14 +1,9 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.Findings;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Told;
-import io.schism.checkers.replay.StoreAnswer.Written;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Delete;
@@ -16,6 +11,11 @@ import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,7 +48,7 @@ final class GapCheck {
 
     private final History history;
     private final long end;
-    private final Findings findings;
+    private final ViolationCollector findings;
     private final BudgetMeter meter;
 
     /** Maps each key and revision to the acknowledged changes. */
@@ -64,10 +64,10 @@ final class GapCheck {
 
     private final Set<String> leased = new HashSet<>();
     private final Set<String> appended = new HashSet<>();
-    private final NavigableMap<Long, List<Keys>> deletes = new TreeMap<>();
+    private final NavigableMap<Long, List<KeyRange>> deletes = new TreeMap<>();
 
     /** Maps each invocation index to the keys that an indeterminate request may have deleted. */
-    private final NavigableMap<Integer, List<Keys>> possibleDeletes = new TreeMap<>();
+    private final NavigableMap<Integer, List<KeyRange>> possibleDeletes = new TreeMap<>();
 
     private final Set<List<Object>> reported = new HashSet<>();
 
@@ -80,7 +80,7 @@ final class GapCheck {
             int source) {}
 
     /** A successful call, or one step of a transaction, that completed at {@code index} and {@code revision}. */
-    private record Step(int index, long revision, boolean changed, StoreRequest request, StoreAnswer response) {
+    private record Step(int index, long revision, boolean changed, StoreRequest request, StoreResponse response) {
         /** Returns the revision whose state the step read. */
         long base() {
             return request instanceof Get get && get.at() > 0 ? get.at() : changed ? revision - 1 : revision;
@@ -89,23 +89,23 @@ final class GapCheck {
         /** Returns the entries that the step read, except those that its own transaction wrote. */
         List<Entry> entries() {
             List<Entry> entries = List.of();
-            if (response instanceof Told told) {
-                return told.changes();
-            } else if (response instanceof Found found) {
+            if (response instanceof WatchResponse watchResponse) {
+                return watchResponse.changes();
+            } else if (response instanceof GetResult found) {
                 entries = found.entries();
-            } else if (response instanceof Deleted deleted) {
+            } else if (response instanceof DeleteResult deleted) {
                 entries = deleted.previous();
-            } else if (response instanceof Written written && written.previous() != null) {
+            } else if (response instanceof PutResult written && written.previous() != null) {
                 entries = List.of(written.previous());
             }
             return entries.stream()
-                    .filter(entry -> !changed || entry.modified() != revision)
+                    .filter(entry -> !changed || entry.modRevision() != revision)
                     .toList();
         }
     }
 
     /** Prepares a check of the revisions after {@code end}. */
-    GapCheck(History history, long end, Findings findings, BudgetMeter meter) {
+    GapCheck(History history, long end, ViolationCollector findings, BudgetMeter meter) {
         this.history = history;
         this.end = end;
         this.findings = findings;
@@ -122,15 +122,15 @@ final class GapCheck {
                     invoked(i, request(i));
                 } else if (operation.ofClient() && operation.type() == Operation.Type.OK) {
                     StoreRequest request = request(history.pairOf(i));
-                    StoreAnswer response = StoreAnswer.of(request, operation.value());
-                    flatten(new Step(i, response.position(), response.changed(), request, response), steps::add);
+                    StoreResponse response = StoreResponse.of(request, operation.value());
+                    flatten(new Step(i, response.revision(), response.changed(), request, response), steps::add);
                 }
             } catch (IllegalArgumentException e) {
-                findings.unfit(operation, String.valueOf(e.getMessage()));
+                findings.malformed(operation, String.valueOf(e.getMessage()));
             }
         }
-        steps.removeIf(step -> step.revision() == 0 && !(step.response() instanceof Told));
-        steps.forEach(this::learn);
+        steps.removeIf(step -> step.revision() == 0 && !(step.response() instanceof WatchResponse));
+        steps.forEach(this::recordChanges);
         steps.forEach(this::check);
     }
 
@@ -163,10 +163,10 @@ final class GapCheck {
     }
 
     private static void flatten(Step step, Consumer<Step> steps) {
-        if (step.request() instanceof Txn txn && step.response() instanceof Decided decided) {
+        if (step.request() instanceof Txn txn && step.response() instanceof TxnResult decided) {
             List<StoreRequest> branch = decided.succeeded() ? txn.then() : txn.otherwise();
             for (int i = 0; i < branch.size(); i++) {
-                StoreAnswer response = decided.answers().get(i);
+                StoreResponse response = decided.responses().get(i);
                 flatten(new Step(step.index(), step.revision(), step.changed(), branch.get(i), response), steps);
             }
         } else {
@@ -174,14 +174,14 @@ final class GapCheck {
         }
     }
 
-    private void learn(Step step) {
+    private void recordChanges(Step step) {
         meter.work(WORK_PER_STEP);
         for (Entry entry : step.entries()) {
             // A transaction can change a key twice in one revision. The last event is the one that stays.
             observed.computeIfAbsent(entry.key(), key -> new TreeMap<>())
                     .merge(
-                            entry.modified(),
-                            new Change(entry.key(), entry.modified(), entry.deleted(), entry, step.index()),
+                            entry.modRevision(),
+                            new Change(entry.key(), entry.modRevision(), entry.deleted(), entry, step.index()),
                             (old, next) -> old.source() == next.source() ? next : old);
         }
         if (step.request() instanceof Put put) {
@@ -212,14 +212,14 @@ final class GapCheck {
         meter.work(WORK_PER_STEP);
         if (step.request() instanceof Changes watch) {
             step.entries().stream()
-                    .filter(event -> event.modified() > end)
-                    .forEach(event -> checkEntry(step, event, event.modified()));
+                    .filter(event -> event.modRevision() > end)
+                    .forEach(event -> checkEntry(step, event, event.modRevision()));
             checkDelivery(step, watch);
         } else if (step.base() > end) {
             step.entries().forEach(entry -> checkEntry(step, entry, step.base()));
             if (step.request() instanceof Get get
                     && get.part() != Part.COUNT
-                    && step.response() instanceof Found found
+                    && step.response() instanceof GetResult found
                     && !found.more()) {
                 checkAbsent(step, get.keys(), found.entries());
             }
@@ -230,18 +230,18 @@ final class GapCheck {
         meter.work(WORK_PER_STEP);
         String returned = entry.toString();
         Change latest = latest(entry.key(), revision);
-        if (latest != null && latest.revision() > entry.modified()) {
-            lost(step, returned + " as of revision " + revision, latest, entry);
+        if (latest != null && latest.revision() > entry.modRevision()) {
+            reportLostWrite(step, returned + " as of revision " + revision, latest, entry);
             return;
         }
-        if (entry.deleted() || entry.modified() <= end) {
+        if (entry.deleted() || entry.modRevision() <= end) {
             return;
         }
-        Change before = floor(observed, entry.key(), entry.modified() - 1);
-        Change written = floor(acknowledged, entry.key(), entry.modified() - 1);
+        Change before = floor(observed, entry.key(), entry.modRevision() - 1);
+        Change written = floor(acknowledged, entry.key(), entry.modRevision() - 1);
         for (Change earlier : new @Nullable Change[] {written, before}) {
             if (earlier != null && !canFollow(entry, earlier)) {
-                lost(step, returned + " with create_revision=" + entry.created(), earlier, entry);
+                reportLostWrite(step, returned + " with create_revision=" + entry.createRevision(), earlier, entry);
                 return;
             }
         }
@@ -249,12 +249,12 @@ final class GapCheck {
     }
 
     private static boolean canFollow(Entry entry, Change earlier) {
-        if (entry.created() > earlier.revision()) {
+        if (entry.createRevision() > earlier.revision()) {
             return true; // The key may have been deleted and created again in between.
         }
         Entry old = earlier.entry();
         return !earlier.deletion()
-                && (old == null || (old.created() == entry.created() && old.version() < entry.version()));
+                && (old == null || (old.createRevision() == entry.createRevision() && old.version() < entry.version()));
     }
 
     private void checkWriter(Step step, Entry entry, String returned) {
@@ -269,12 +269,12 @@ final class GapCheck {
         int writer = invocations.iterator().next();
         int completion = history.pairOf(writer);
         if (outcome(writer) == Operation.Type.FAIL) {
-            Change change = new Change(entry.key(), entry.modified(), false, null, completion);
+            Change change = new Change(entry.key(), entry.modRevision(), false, null, completion);
             report("failed-write-applied", "Failed write applied", step, returned, change, " failed", entry);
         } else if (outcome(writer) == Operation.Type.OK
                 && history.get(completion).value() instanceof Map<?, ?> response
                 && response.get("at") instanceof Long revision
-                && revision != entry.modified()) {
+                && revision != entry.modRevision()) {
             Change change = new Change(entry.key(), revision, false, null, completion);
             report(
                     "write-applied-twice",
@@ -282,12 +282,12 @@ final class GapCheck {
                     step,
                     returned,
                     change,
-                    proof(change),
+                    evidenceClause(change),
                     entry);
         }
     }
 
-    private void checkAbsent(Step step, Keys keys, List<Entry> returned) {
+    private void checkAbsent(Step step, KeyRange keys, List<Entry> returned) {
         Set<String> missing = new HashSet<>();
         if (keys.end() == null) {
             missing.add(keys.first());
@@ -300,7 +300,7 @@ final class GapCheck {
             Change put = floor(acknowledged, key, step.base());
             if (put != null && !put.deletion() && !leased.contains(key) && !mayBeDeleted(put, step)) {
                 String observation = "no " + key + ", which no request can have deleted, as of revision " + step.base();
-                report("lost-write", "Lost write", step, observation, put, proof(put), null);
+                report("lost-write", "Lost write", step, observation, put, evidenceClause(put), null);
             }
         }
     }
@@ -319,7 +319,7 @@ final class GapCheck {
             return;
         }
         Set<List<Object>> delivered = new HashSet<>();
-        step.entries().forEach(event -> delivered.add(List.of(event.key(), event.modified())));
+        step.entries().forEach(event -> delivered.add(List.of(event.key(), event.modRevision())));
         for (List<Change> changes :
                 byRevision.subMap(from, true, step.revision(), true).values()) {
             meter.work(WORK_PER_STEP);
@@ -347,20 +347,20 @@ final class GapCheck {
         return found == null ? null : found.getValue();
     }
 
-    private void lost(Step step, String observation, Change change, Entry entry) {
-        report("lost-write", "Lost write", step, observation, change, proof(change), entry);
+    private void reportLostWrite(Step step, String observation, Change change, Entry entry) {
+        report("lost-write", "Lost write", step, observation, change, evidenceClause(change), entry);
     }
 
-    private static String proof(Change change) {
+    private static String evidenceClause(Change change) {
         Entry entry = change.entry();
         if (entry == null) {
             return (change.deletion() ? " deleted " : " wrote ") + change.key() + " at revision " + change.revision();
         }
-        return " returned " + entry + (entry.deleted() ? "" : " with create_revision=" + entry.created());
+        return " returned " + entry + (entry.deleted() ? "" : " with create_revision=" + entry.createRevision());
     }
 
     private void report(String title, String anomaly, Step step, String observation, Change change) {
-        report(title, anomaly, step, observation, change, proof(change), null);
+        report(title, anomaly, step, observation, change, evidenceClause(change), null);
     }
 
     /** Reports each change once, because later responses repeat the same anomaly. */
@@ -370,7 +370,7 @@ final class GapCheck {
             Step step,
             String observation,
             Change change,
-            String proof,
+            String evidenceClause,
             @Nullable Entry entry) {
         if (!reported.add(List.of(title, change.key(), change.revision()))) {
             return;
@@ -384,11 +384,11 @@ final class GapCheck {
         findings.add(
                 title,
                 anomaly + ": " + describe(response) + " returned " + observation + Witnesses.time(response) + ", but "
-                        + describe(source) + proof
+                        + describe(source) + evidenceClause
                         + (source.type() == Operation.Type.OK && change.entry() == null ? ", acknowledged" : "")
                         + Witnesses.time(source),
                 new Witnesses(history)
-                        .call(step.index(), entry == null ? change.revision() : entry.modified())
+                        .call(step.index(), entry == null ? change.revision() : entry.modRevision())
                         .call(change.source(), change.revision())
                         .operations(),
                 details);

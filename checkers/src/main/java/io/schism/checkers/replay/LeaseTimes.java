@@ -1,7 +1,7 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer.Leased;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Tracks the grants, keep-alives and revocations of all leases, to bound when each may expire. Not thread-safe. */
 final class LeaseTimes {
-    private final Map<Long, List<Promise>> promises = new HashMap<>();
+    private final Map<Long, List<Extension>> extensions = new HashMap<>();
     private final Map<Long, Long> revocations = new HashMap<>();
     /** Maps each lease to the history index at which its revocation was acknowledged. */
     private final Map<Long, Integer> revoked = new HashMap<>();
@@ -20,48 +20,50 @@ final class LeaseTimes {
     private final List<long[]> terms = new ArrayList<>();
 
     /** Maps each lease to the time at which its last grant or keep-alive completed, with any outcome. */
-    private final Map<Long, Long> touched = new HashMap<>();
+    private final Map<Long, Long> lastActivity = new HashMap<>();
 
     /** Maps each leader term to the time of the first grant response. */
-    private final Map<Long, Long> led = new HashMap<>();
+    private final Map<Long, Long> firstGrantTime = new HashMap<>();
 
-    private boolean clocksMoved;
+    private boolean clocksUnreliable;
 
     /** A grant or keep-alive. It guarantees the TTL from the time at which the request was sent. */
-    private record Promise(int index, long told, long until, long seconds, long term, long leader) {}
+    private record Extension(int index, long observedAt, long until, long seconds, long term, long leader) {}
 
     /** Maps each leader term to the highest revision in any response. */
-    private final Map<Long, Long> reached = new HashMap<>();
+    private final Map<Long, Long> highestRevision = new HashMap<>();
 
     /**
      * Maps each leader term to the time at which the last acknowledged grant was sent. The leader had a quorum until
      * then.
      */
-    private final Map<Long, Long> followed = new HashMap<>();
+    private final Map<Long, Long> quorumUntil = new HashMap<>();
 
     /** Records a fault. After a clock fault, lease timing cannot be checked. */
     void fault(Operation operation) {
-        clocksMoved |= operation.f().equals("clock");
+        clocksUnreliable |= operation.f().equals("clock");
     }
 
     /** Records a grant or renewal that completed at this index of the history. */
-    void prolonged(int index, Operation invocation, Operation completion, Leased answer) {
+    void recordExtension(int index, Operation invocation, Operation completion, LeaseResponse response) {
         if (invocation.time() < 0) {
-            clocksMoved = true;
+            clocksUnreliable = true;
             return;
         }
-        reached.merge(answer.leader(), answer.position(), Math::max);
+        highestRevision.merge(response.leader(), response.revision(), Math::max);
         if (invocation.f().equals("grant")) {
-            followed.merge(answer.leader(), invocation.time(), Math::max);
-            led.putIfAbsent(answer.leader(), completion.time());
+            quorumUntil.merge(response.leader(), invocation.time(), Math::max);
+            firstGrantTime.putIfAbsent(response.leader(), completion.time());
         }
-        if (terms.isEmpty() || answer.term() > terms.get(terms.size() - 1)[0]) {
-            terms.add(new long[] {answer.term(), completion.time()});
+        if (terms.isEmpty() || response.term() > terms.get(terms.size() - 1)[0]) {
+            terms.add(new long[] {response.term(), completion.time()});
         }
-        touched.merge(answer.lease(), completion.time(), Math::max);
-        long until = invocation.time() + TimeUnit.SECONDS.toNanos(answer.seconds());
-        promises.computeIfAbsent(answer.lease(), lease -> new ArrayList<>())
-                .add(new Promise(index, completion.time(), until, answer.seconds(), answer.term(), answer.leader()));
+        lastActivity.merge(response.lease(), completion.time(), Math::max);
+        long until = invocation.time() + TimeUnit.SECONDS.toNanos(response.seconds());
+        extensions
+                .computeIfAbsent(response.lease(), lease -> new ArrayList<>())
+                .add(new Extension(
+                        index, completion.time(), until, response.seconds(), response.term(), response.leader()));
     }
 
     /**
@@ -69,9 +71,9 @@ final class LeaseTimes {
      *
      * @param ended the time of its completion, with any outcome; {@link Long#MAX_VALUE} if it never completed
      */
-    void renewing(Operation invocation, long ended) {
+    void recordKeepAliveSent(Operation invocation, long ended) {
         if (invocation.value() instanceof Map<?, ?> request && request.get("lease") instanceof Long lease) {
-            touched.merge(lease, ended, Math::max);
+            lastActivity.merge(lease, ended, Math::max);
         }
     }
 
@@ -87,22 +89,23 @@ final class LeaseTimes {
      * @param healed the time at which the last fault was healed
      */
     long overdue(long lease, long sent, long leader, long healed) {
-        List<Promise> all = promises.getOrDefault(lease, List.of());
-        if (clocksMoved || all.isEmpty() || leader == 0) {
+        List<Extension> all = extensions.getOrDefault(lease, List.of());
+        if (clocksUnreliable || all.isEmpty() || leader == 0) {
             return 0;
         }
-        long since = Math.max(healed, Math.max(led.getOrDefault(leader, sent), touched.getOrDefault(lease, sent)));
-        long life = TimeUnit.SECONDS.toNanos(all.get(0).seconds());
-        return sent - since > 2 * life + Replay.LEASE_SLACK.toNanos() ? sent - since : 0;
+        long since = Math.max(
+                healed, Math.max(firstGrantTime.getOrDefault(leader, sent), lastActivity.getOrDefault(lease, sent)));
+        long ttl = TimeUnit.SECONDS.toNanos(all.get(0).seconds());
+        return sent - since > 2 * ttl + Replay.LEASE_SLACK.toNanos() ? sent - since : 0;
     }
 
     /** Returns the indexes of a lease's grant, and of its last renewal and its revocation before an index. */
     List<Integer> witnesses(long lease, int before) {
         List<Integer> indexes = new ArrayList<>();
-        List<Promise> all = promises.getOrDefault(lease, List.of());
+        List<Extension> all = extensions.getOrDefault(lease, List.of());
         all.stream().findFirst().ifPresent(grant -> indexes.add(grant.index()));
         all.stream()
-                .mapToInt(Promise::index)
+                .mapToInt(Extension::index)
                 .filter(index -> index < before)
                 .max()
                 .ifPresent(indexes::add);
@@ -113,27 +116,28 @@ final class LeaseTimes {
     }
 
     /** Returns the index of the grant or renewal that keeps a lease alive the longest; see {@link #early}. */
-    List<Integer> binding(long lease, long position, long told) {
-        return longest(lease, position, told).map(Promise::index).stream().toList();
+    List<Integer> binding(long lease, long revision, long observedAt) {
+        return longest(lease, revision, observedAt).map(Extension::index).stream()
+                .toList();
     }
 
     /** Returns whether the lease has been granted. */
     boolean known(long lease) {
-        return promises.containsKey(lease);
+        return extensions.containsKey(lease);
     }
 
     /** Records that the revocation of a lease was acknowledged at a history index. */
-    void revoked(long lease, int place) {
-        revoked.putIfAbsent(lease, place);
+    void revoked(long lease, int index) {
+        revoked.putIfAbsent(lease, index);
     }
 
     /** Returns whether the revocation of a lease was acknowledged before a history index. */
-    boolean revokedBefore(long lease, int place) {
-        return revoked.getOrDefault(lease, Integer.MAX_VALUE) < place;
+    boolean revokedBefore(long lease, int index) {
+        return revoked.getOrDefault(lease, Integer.MAX_VALUE) < index;
     }
 
     /** Records the invocation of a revoke, regardless of its outcome. */
-    void revoking(Operation invocation) {
+    void recordRevokeSent(Operation invocation) {
         if (invocation.value() instanceof Map<?, ?> request && request.get("lease") instanceof Long lease) {
             revocations.merge(lease, invocation.time(), Math::min);
         }
@@ -150,37 +154,37 @@ final class LeaseTimes {
      * keep-alive therefore counts only if its term lasted until the keys were deleted, or if a later grant proves that
      * its leader still had a quorum. In that case, every later leader restarts the TTL.
      *
-     * @param position the revision that deleted the keys of the lease
-     * @param told the time at which a client observed the deletion
+     * @param revision the revision that deleted the keys of the lease
+     * @param observedAt the time at which a client observed the deletion
      */
-    long early(long lease, long position, long told) {
+    long early(long lease, long revision, long observedAt) {
         Long revoked = revocations.get(lease);
-        List<Promise> all = promises.getOrDefault(lease, List.of());
-        if (clocksMoved || all.isEmpty() || (revoked != null && revoked <= told)) {
+        List<Extension> all = extensions.getOrDefault(lease, List.of());
+        if (clocksUnreliable || all.isEmpty() || (revoked != null && revoked <= observedAt)) {
             return 0;
         }
-        return longest(lease, position, told)
-                .map(promise -> Math.max(0, promise.until() - told))
+        return longest(lease, revision, observedAt)
+                .map(extension -> Math.max(0, extension.until() - observedAt))
                 .orElse(0L);
     }
 
-    private Optional<Promise> longest(long lease, long position, long told) {
-        List<Promise> all = promises.getOrDefault(lease, List.of());
+    private Optional<Extension> longest(long lease, long revision, long observedAt) {
+        List<Extension> all = extensions.getOrDefault(lease, List.of());
         if (all.isEmpty()) {
             return Optional.empty();
         }
-        Promise grant = all.get(0);
+        Extension grant = all.get(0);
         boolean sameTerm = terms.stream()
-                .noneMatch(term -> term[0] > grant.term() && term[1] <= told + TimeUnit.SECONDS.toNanos(1));
+                .noneMatch(term -> term[0] > grant.term() && term[1] <= observedAt + TimeUnit.SECONDS.toNanos(1));
         return all.stream()
-                .filter(promise -> promise.told() <= told)
-                .filter(promise -> promise.equals(grant) || (sameTerm && confirmed(promise, position)))
-                .max(Comparator.comparingLong(Promise::until));
+                .filter(extension -> extension.observedAt() <= observedAt)
+                .filter(extension -> extension.equals(grant) || (sameTerm && confirmed(extension, revision)))
+                .max(Comparator.comparingLong(Extension::until));
     }
 
-    private boolean confirmed(Promise promise, long position) {
-        return promise.leader() == 0
-                || reached.getOrDefault(promise.leader(), 0L) >= position
-                || followed.getOrDefault(promise.leader(), -1L) > promise.told();
+    private boolean confirmed(Extension extension, long revision) {
+        return extension.leader() == 0
+                || highestRevision.getOrDefault(extension.leader(), 0L) >= revision
+                || quorumUntil.getOrDefault(extension.leader(), -1L) > extension.observedAt();
     }
 }

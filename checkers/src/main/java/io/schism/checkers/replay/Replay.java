@@ -1,28 +1,28 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Stalls;
-import io.schism.checkers.replay.Execution.Contradiction;
-import io.schism.checkers.replay.StoreAnswer.Acquired;
-import io.schism.checkers.replay.StoreAnswer.Leased;
-import io.schism.checkers.replay.StoreAnswer.Told;
+import io.schism.checkers.replay.Execution.Mismatch;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Release;
-import io.schism.checkers.replay.StoreRequest.Renew;
 import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * assembles one change log from the watch events of all members, replays it, and compares each response with the state
  * at its revision. No search is needed, because the log shows the outcome of every indeterminate request.
  *
- * <p>Invocations are {@link StoreRequest}s, and {@code ok} completions are {@link StoreAnswer}s. The checks are:
+ * <p>Invocations are {@link StoreRequest}s, and {@code ok} completions are {@link StoreResponse}s. The checks are:
  *
  * <ul>
  *   <li>The log: members agree, events are ordered, and versions are consecutive ({@code watches-diverged},
@@ -71,8 +71,8 @@ public final class Replay implements Checker {
     public static final String LEADING_EVENTS_LACK_PREVIOUS = "leadingEventsLackPrevious";
 
     private static final String NAME = "replay";
-    private static final int NOBODY = -1;
-    private static final int WORK_OF_AN_OPERATION = 32;
+    private static final int NONE = -1;
+    private static final int WORK_PER_OPERATION = 32;
 
     @Override
     public String name() {
@@ -87,15 +87,15 @@ public final class Replay implements Checker {
     /** The state of one check. */
     private static final class Pass {
         private final History history;
-        private final Findings findings;
+        private final ViolationCollector findings;
         private final ChangeLog log;
         private final LeaseTimes leases = new LeaseTimes();
         private final ChangeSources sources;
         /** Violations are reported at the end, when the writer of every change is known. */
-        private final List<Suspect> suspects = new ArrayList<>();
+        private final List<PendingViolation> violations = new ArrayList<>();
 
         /** Checks of acquired locks and won elections, deferred until all writes are attributed. */
-        private final List<Runnable> won = new ArrayList<>();
+        private final List<Runnable> deferredLockChecks = new ArrayList<>();
 
         /** The highest revision observed so far; {@code knownFrom} is the index of the response that returned it. */
         private long known;
@@ -105,22 +105,22 @@ public final class Replay implements Checker {
         private long compacted;
 
         /** The history index of the last grant response that was checked. */
-        private int lastGrant = NOBODY;
+        private int lastGrant = NONE;
 
         /** Maps each process to the request that continues its watch, once that watch has delivered an event. */
         private final Map<Integer, Changes> continuations = new HashMap<>();
 
-        private long judged;
-        private long beyond;
+        private long checked;
+        private long beyondLog;
         private final Map<String, Long> requests = new TreeMap<>();
         private final WatchProgress watchProgress = new WatchProgress();
 
         private final BudgetMeter meter;
-        private @Nullable String spent;
+        private @Nullable String budgetError;
 
         Pass(History history, Budget budget) {
             this.history = history;
-            this.findings = new Findings(NAME, budget);
+            this.findings = new ViolationCollector(NAME, budget);
             this.meter = BudgetMeter.start(budget);
             this.log = ChangeLog.of(history, findings);
             this.sources = new ChangeSources(history, log, leases, findings, meter);
@@ -128,37 +128,37 @@ public final class Replay implements Checker {
 
         CheckResult run() {
             try {
-                judge();
-            } catch (SpentException e) {
-                spent = e.getMessage();
+                checkResponses();
+            } catch (BudgetExceededException e) {
+                budgetError = e.getMessage();
             }
             // Released etcd versions expire leases early. Report that last, so that it cannot hide another violation.
-            suspects.sort(
-                    Comparator.comparing((Suspect suspect) -> suspect.title().equals("lease-expired-early"))
-                            .thenComparingInt(Suspect::index));
-            suspects.forEach(suspect -> suspect.report(history, log, sources, leases, findings));
+            violations.sort(Comparator.comparing(
+                            (PendingViolation violation) -> violation.title().equals("lease-expired-early"))
+                    .thenComparingInt(PendingViolation::index));
+            violations.forEach(violation -> violation.report(history, log, sources, leases, findings));
             return result();
         }
 
-        private void judge() {
+        private void checkResponses() {
             for (int i = 0; i < history.size(); i++) {
-                meter.work(WORK_OF_AN_OPERATION);
+                meter.work(WORK_PER_OPERATION);
                 Operation operation = history.get(i);
                 if (!operation.ofClient()) {
                     leases.fault(operation);
                 } else if (operation.type() == Operation.Type.INVOKE) {
                     sources.invoked(i, known, knownFrom);
                     if (operation.f().equals("revoke")) {
-                        leases.revoking(operation);
+                        leases.recordRevokeSent(operation);
                     } else if (operation.f().equals("renew")) {
                         int end = history.pairOf(i);
-                        leases.renewing(
+                        leases.recordKeepAliveSent(
                                 operation,
                                 end == History.NONE
                                         ? Long.MAX_VALUE
                                         : history.get(end).time());
                     } else if (operation.f().equals("changes")) {
-                        mustTell(operation);
+                        recordWatchTarget(operation);
                     } else if (operation.f().equals("compact")
                             && operation.value() instanceof Map<?, ?> compact
                             && compact.get("at") instanceof Long at) {
@@ -169,13 +169,13 @@ public final class Replay implements Checker {
                     completed(i, operation);
                 }
             }
-            if (beyond > 0) {
+            if (beyondLog > 0) {
                 new GapCheck(history, log.end(), findings, meter).run();
             }
-            suspects.addAll(sources.settle());
-            won.forEach(Runnable::run);
-            if (lastGrant != NOBODY) {
-                leasesEnded(lastGrant);
+            violations.addAll(sources.attributeRemaining());
+            deferredLockChecks.forEach(Runnable::run);
+            if (lastGrant != NONE) {
+                checkOverdueLeases(lastGrant);
             }
         }
 
@@ -183,36 +183,36 @@ public final class Replay implements Checker {
          * Checks that no key has an overdue lease at the time of a grant. A grant response is used because it carries
          * both the revision and the leader's term.
          */
-        private void leasesEnded(int place) {
-            Operation sent = history.get(history.pairOf(place));
-            Leased answer = (Leased) StoreAnswer.of(
-                    StoreRequest.of(sent.f(), sent.value()), history.get(place).value());
+        private void checkOverdueLeases(int index) {
+            Operation sent = history.get(history.pairOf(index));
+            LeaseResponse response = (LeaseResponse) StoreResponse.of(
+                    StoreRequest.of(sent.f(), sent.value()), history.get(index).value());
             long healed = FaultPeriod.in(history).stream()
                     .filter(fault -> !Stalls.isStall(fault)
-                            || fault.from() <= history.get(place).time())
+                            || fault.from() <= history.get(index).time())
                     .mapToLong(FaultPeriod::to)
                     .max()
                     .orElse(0);
-            for (Entry entry : log.leased(answer.position())) {
-                long overdue = leases.overdue(entry.lease(), sent.time(), answer.leader(), healed);
+            for (Entry entry : log.leased(response.revision())) {
+                long overdue = leases.overdue(entry.lease(), sent.time(), response.leader(), healed);
                 if (overdue > 0) {
-                    suspect(
+                    violation(
                                     "lease-never-expired",
-                                    place,
+                                    index,
                                     "Lease never expired: lease " + entry.lease() + " had no keep-alive for "
-                                            + Amounts.duration(overdue)
+                                            + Formats.duration(overdue)
                                             + ", with no fault or leader change, but its key " + entry.key()
-                                            + " still existed at revision " + answer.position()
-                                            + Witnesses.time(history.get(place)),
+                                            + " still existed at revision " + response.revision()
+                                            + Witnesses.time(history.get(index)),
                                     entry.key(),
-                                    answer.position())
+                                    response.revision())
                             .withLease(entry.lease());
                     return;
                 }
             }
         }
 
-        private void mustTell(Operation invocation) {
+        private void recordWatchTarget(Operation invocation) {
             try {
                 Fields fields = Fields.of(invocation.value());
                 long until = fields.number("until", 0);
@@ -220,214 +220,217 @@ public final class Replay implements Checker {
                     watchProgress.require(fields.number("node", 0), until);
                 }
             } catch (IllegalArgumentException e) {
-                findings.unfit(invocation, String.valueOf(e.getMessage()));
+                findings.malformed(invocation, String.valueOf(e.getMessage()));
             }
         }
 
-        private void completed(int place, Operation completion) {
+        private void completed(int index, Operation completion) {
             if (completion.type() != Operation.Type.OK) {
                 continuations.remove(completion.process());
                 return;
             }
-            int invocation = history.pairOf(place);
+            int invocation = history.pairOf(index);
             StoreRequest request;
-            StoreAnswer answer;
+            StoreResponse response;
             try {
                 request =
                         StoreRequest.of(completion.f(), history.get(invocation).value());
-                answer = StoreAnswer.of(request, completion.value());
+                response = StoreResponse.of(request, completion.value());
             } catch (IllegalArgumentException e) {
-                findings.unfit(completion, String.valueOf(e.getMessage()));
+                findings.malformed(completion, String.valueOf(e.getMessage()));
                 return;
             }
-            if (answer.changed() && answer.position() == 0) {
-                findings.unfit(completion, "a write response needs its revision, such as {\"at\": 5}");
+            if (response.changed() && response.revision() == 0) {
+                findings.malformed(completion, "a write response needs its revision, such as {\"at\": 5}");
                 return;
             }
-            if (request instanceof Changes asked) {
-                if (asked.until() > 0) {
-                    watchProgress.advance(asked.node(), answer.position());
+            if (request instanceof Changes watch) {
+                if (watch.until() > 0) {
+                    watchProgress.advance(watch.node(), response.revision());
                 }
-                if (asked.watched() != null) {
-                    boolean opening = !asked.equals(continuations.remove(completion.process()));
-                    if (!opening || !((Told) answer).changes().isEmpty()) {
-                        continuations.put(completion.process(), new Changes(answer.position() + 1, asked.watched()));
+                if (watch.watched() != null) {
+                    boolean opening = !watch.equals(continuations.remove(completion.process()));
+                    if (!opening || !((WatchResponse) response).changes().isEmpty()) {
+                        continuations.put(completion.process(), new Changes(response.revision() + 1, watch.watched()));
                     }
-                    log.judge(place, asked.from(), asked.watched(), (Told) answer, compacted, opening);
+                    log.checkWatch(index, watch.from(), watch.watched(), (WatchResponse) response, compacted, opening);
                 }
-                List<Entry> changes = ((Told) answer).changes();
-                learn(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modified(), place);
+                List<Entry> changes = ((WatchResponse) response).changes();
+                observe(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modRevision(), index);
                 return;
             }
-            if (answer instanceof Leased leased) {
+            if (response instanceof LeaseResponse leased) {
                 if (request instanceof Grant && leases.known(leased.lease())) {
-                    suspect(
+                    violation(
                                     "lease-granted-twice",
-                                    place,
+                                    index,
                                     "Lease granted twice: " + request + " " + completion.origin() + " returned lease "
                                             + leased.lease() + Witnesses.time(completion)
                                             + ", which an earlier grant had returned",
                                     null,
-                                    answer.position())
+                                    response.revision())
                             .withLease(leased.lease());
                 }
-                leases.prolonged(place, history.get(invocation), completion, leased);
-                if (request instanceof Renew) {
+                leases.recordExtension(index, history.get(invocation), completion, leased);
+                if (request instanceof KeepAlive) {
                     return; // The revision of a keep-alive comes from the node's local state and may be stale.
                 }
             }
             boolean old = request instanceof Get get && get.at() > 0;
-            if ((old ? ((Get) request).at() : answer.position()) > log.end()) {
-                beyond++;
+            if ((old ? ((Get) request).at() : response.revision()) > log.end()) {
+                beyondLog++;
                 if (!(request instanceof Acquire || request instanceof Release || request instanceof Revoke)) {
-                    realTime(place, invocation, request, answer.position(), answer.changed());
+                    checkRealTimeOrder(index, invocation, request, response.revision(), response.changed());
                 }
-                learn(answer.position(), place);
+                observe(response.revision(), index);
                 return;
             }
-            judged++;
-            lastGrant = request instanceof Grant ? place : lastGrant;
-            judge(place, invocation, request, answer);
-            learn(answer.position(), place);
+            checked++;
+            lastGrant = request instanceof Grant ? index : lastGrant;
+            checkResponses(index, invocation, request, response);
+            observe(response.revision(), index);
         }
 
-        private void learn(long position, int place) {
-            if (position > known) {
-                known = position;
-                knownFrom = place;
+        private void observe(long revision, int index) {
+            if (revision > known) {
+                known = revision;
+                knownFrom = index;
             }
         }
 
-        private void judge(int place, int invocation, StoreRequest request, StoreAnswer answer) {
+        private void checkResponses(int index, int invocation, StoreRequest request, StoreResponse response) {
             if (request instanceof Grant || request instanceof Compact) {
-                realTime(place, invocation, request, answer.position(), false);
+                checkRealTimeOrder(index, invocation, request, response.revision(), false);
                 return;
             }
-            if (answer instanceof Acquired acquired) {
-                won.add(() -> acquired(place, (Acquire) request, acquired));
+            if (response instanceof AcquireResponse acquired) {
+                deferredLockChecks.add(() -> acquired(index, (Acquire) request, acquired));
                 return;
             }
             if (request instanceof Revoke revoke) {
-                leases.revoked(revoke.lease(), place);
-                revoked(place, revoke, answer.position());
+                leases.revoked(revoke.lease(), index);
+                checkRevocation(index, revoke, response.revision());
                 return;
             }
             if (request instanceof Release release) {
-                Entry left = log.get(release.key(), answer.position());
-                if (left != null && left.lease() == release.lease()) {
-                    suspect(
+                Entry remaining = log.get(release.key(), response.revision());
+                if (remaining != null && remaining.lease() == release.lease()) {
+                    violation(
                             "lock-not-released",
-                            place,
-                            "Lock not released: " + returned(place, request, answer.position())
+                            index,
+                            "Lock not released: " + returned(index, request, response.revision())
                                     + ", but the key still existed",
                             release.key(),
-                            answer.position());
+                            response.revision());
                 }
                 return;
             }
-            boolean changed = answer.changed();
-            long base = changed ? answer.position() - 1 : answer.position();
-            Execution execution = Execution.of(log, base, request, answer);
-            Contradiction contradiction = execution.contradiction();
-            if (contradiction != null) {
-                suspect(
+            boolean changed = response.changed();
+            long base = changed ? response.revision() - 1 : response.revision();
+            Execution execution = Execution.of(log, base, request, response);
+            Mismatch mismatch = execution.mismatch();
+            if (mismatch != null) {
+                violation(
                                 "wrong-response",
-                                place,
-                                "Wrong response at revision " + answer.position() + ": " + request + " "
-                                        + history.get(place).origin() + " returned " + contradiction.observed()
-                                        + Witnesses.time(history.get(place)) + "; " + contradiction.expected(),
-                                contradiction.key(),
-                                contradiction.revision())
-                        .withState(contradiction.scope());
+                                index,
+                                "Wrong response at revision " + response.revision() + ": " + request + " "
+                                        + history.get(index).origin() + " returned " + mismatch.observed()
+                                        + Witnesses.time(history.get(index)) + "; " + mismatch.expected(),
+                                mismatch.key(),
+                                mismatch.revision())
+                        .withState(mismatch.scope());
             }
             for (Entry change : execution.changes()) {
                 if (change.lease() != 0 && leases.revokedBefore(change.lease(), invocation)) {
-                    suspect(
+                    violation(
                                     "revoked-lease-accepted",
-                                    place,
-                                    "Revoked lease accepted: " + returned(place, request, answer.position())
+                                    index,
+                                    "Revoked lease accepted: " + returned(index, request, response.revision())
                                             + ", but its lease " + change.lease()
                                             + " had been revoked before the request was sent",
                                     change.key(),
-                                    answer.position())
+                                    response.revision())
                             .withLease(change.lease());
                 }
             }
             if (changed) {
-                sources.acknowledged(place, answer.position(), execution.changes())
-                        .ifPresent(suspects::add);
+                sources.acknowledged(index, response.revision(), execution.changes())
+                        .ifPresent(violations::add);
             }
-            realTime(place, invocation, request, answer.position(), changed);
+            checkRealTimeOrder(index, invocation, request, response.revision(), changed);
         }
 
-        private void realTime(int place, int invocation, StoreRequest request, long position, boolean changed) {
+        private void checkRealTimeOrder(
+                int index, int invocation, StoreRequest request, long revision, boolean changed) {
             if (request instanceof Get get && get.serializable()) {
                 return;
             }
             long before = sources.knownAt(invocation);
-            if (position > before || (position == before && !changed)) {
+            if (revision > before || (revision == before && !changed)) {
                 return;
             }
             Operation witness = history.get(sources.knownFrom(invocation));
-            suspect(
+            violation(
                             changed ? "write-out-of-order" : "stale-read",
-                            place,
-                            (changed ? "Write out of order: " : "Stale read: ") + returned(place, request, position)
+                            index,
+                            (changed ? "Write out of order: " : "Stale read: ") + returned(index, request, revision)
                                     + ", but " + Witnesses.alreadyReturned(witness, before),
-                            changed ? null : changedKey(request, position),
-                            position)
+                            changed ? null : changedKey(request, revision),
+                            revision)
                     .withResponse(sources.knownFrom(invocation), before);
         }
 
         /** Returns a clause such as {@code get k on n1 returned revision 330 at 4.124 s}. */
-        private String returned(int place, StoreRequest request, long position) {
-            Operation completion = history.get(place);
-            return request + " " + completion.origin() + " returned revision " + position + Witnesses.time(completion);
+        private String returned(int index, StoreRequest request, long revision) {
+            Operation completion = history.get(index);
+            return request + " " + completion.origin() + " returned revision " + revision + Witnesses.time(completion);
         }
 
         /** Returns the key of a single-key read if it changed after the revision, which shows the staleness; else null. */
-        private @Nullable String changedKey(StoreRequest request, long position) {
+        private @Nullable String changedKey(StoreRequest request, long revision) {
             return request instanceof Get get
                             && get.keys().end() == null
-                            && log.nextChange(get.keys().first(), position) != null
+                            && log.nextChange(get.keys().first(), revision) != null
                     ? get.keys().first()
                     : null;
         }
 
-        private void acquired(int place, Acquire request, Acquired answer) {
-            Entry own = log.get(answer.key(), answer.position());
+        private void acquired(int index, Acquire request, AcquireResponse response) {
+            Entry own = log.get(response.key(), response.revision());
             if (own == null) {
                 // etcd 3.4 does not check that the waiter's key still exists when its turn comes (etcd-io/etcd#11456).
                 return;
             }
-            if (answer.created() != 0 && answer.created() != own.created()) {
-                suspect(
+            if (response.created() != 0 && response.created() != own.createRevision()) {
+                violation(
                         "wrong-response",
-                        place,
-                        "Wrong response at revision " + answer.position() + ": " + request + " "
-                                + history.get(place).origin() + " returned " + own.key() + " with create_revision="
-                                + answer.created() + Witnesses.time(history.get(place)) + "; expected create_revision="
-                                + own.created(),
+                        index,
+                        "Wrong response at revision " + response.revision() + ": " + request + " "
+                                + history.get(index).origin() + " returned " + own.key() + " with create_revision="
+                                + response.created() + Witnesses.time(history.get(index))
+                                + "; expected create_revision="
+                                + own.createRevision(),
                         own.key(),
-                        answer.position());
+                        response.revision());
                 return;
             }
-            for (Entry waiting : log.range(Keys.prefix(request.name() + "/"), answer.position())) {
-                if (waiting.created() < own.created() && (!request.election() || stillHeld(waiting, place, answer))) {
-                    Suspect twice = suspect(
+            for (Entry waiting : log.range(KeyRange.prefix(request.name() + "/"), response.revision())) {
+                if (waiting.createRevision() < own.createRevision()
+                        && (!request.election() || stillHeld(waiting, index, response))) {
+                    PendingViolation violation = violation(
                                     "lock-held-twice",
-                                    place,
+                                    index,
                                     (request.election() ? "Two election winners: " : "Lock held twice: ")
-                                            + returned(place, request, answer.position()) + " with owner " + own.key()
-                                            + " (create_revision=" + own.created() + "), but the older key "
-                                            + waiting.key() + " (create_revision=" + waiting.created()
+                                            + returned(index, request, response.revision()) + " with owner " + own.key()
+                                            + " (create_revision=" + own.createRevision() + "), but the older key "
+                                            + waiting.key() + " (create_revision=" + waiting.createRevision()
                                             + ") still existed",
                                     waiting.key(),
-                                    answer.position())
-                            .withRevision(own.created());
-                    long later = sources.firstWriteAfter(place);
+                                    response.revision())
+                            .withRevision(own.createRevision());
+                    long later = sources.firstWriteAfter(index);
                     if (request.election() && later <= log.end()) {
-                        twice.withRevision(later);
+                        violation.withRevision(later);
                     }
                     return;
                 }
@@ -439,57 +442,59 @@ public final class Replay implements Checker {
          * campaign began, not the one at which it was won. The key therefore counts only if a write sent after the
          * response was applied before the key's deletion.
          */
-        private boolean stillHeld(Entry waiting, int place, Acquired answer) {
-            Entry gone = log.nextChange(waiting.key(), answer.position());
-            while (gone != null && !gone.deleted()) {
-                gone = log.nextChange(waiting.key(), gone.modified());
+        private boolean stillHeld(Entry waiting, int index, AcquireResponse response) {
+            Entry deletion = log.nextChange(waiting.key(), response.revision());
+            while (deletion != null && !deletion.deleted()) {
+                deletion = log.nextChange(waiting.key(), deletion.modRevision());
             }
-            return sources.firstWriteAfter(place) < (gone == null ? Long.MAX_VALUE : gone.modified());
+            return sources.firstWriteAfter(index) < (deletion == null ? Long.MAX_VALUE : deletion.modRevision());
         }
 
-        private void revoked(int place, Revoke request, long position) {
-            for (Entry entry : log.ofLease(request.lease(), position)) {
-                suspect(
+        private void checkRevocation(int index, Revoke request, long revision) {
+            for (Entry entry : log.ofLease(request.lease(), revision)) {
+                violation(
                         "key-survived-revocation",
-                        place,
-                        "Key survived revocation: " + returned(place, request, position) + ", but its key "
+                        index,
+                        "Key survived revocation: " + returned(index, request, revision) + ", but its key "
                                 + entry.key() + " still existed",
                         entry.key(),
-                        position);
+                        revision);
                 return;
             }
         }
 
-        private Suspect suspect(String title, int place, String words, @Nullable String key, long position) {
-            Suspect suspect = new Suspect(title, place, words, key, position);
-            suspects.add(suspect);
-            return suspect;
+        private PendingViolation violation(
+                String title, int index, String message, @Nullable String key, long revision) {
+            PendingViolation violation = new PendingViolation(title, index, message, key, revision);
+            violations.add(violation);
+            return violation;
         }
 
         private CheckResult result() {
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
-            details.put("responses", judged);
+            details.put("responses", checked);
             details.put("revisions", log.end());
             details.put("requests", requests);
-            String nothing = spent;
-            if (nothing != null) {
+            String unknownReason = budgetError;
+            if (unknownReason != null) {
                 details.put("budgetExhausted", true);
             } else if (!log.complete()) {
-                nothing = "no watch delivered all events from the first revision, so the responses cannot be replayed";
-            } else if (beyond > 0) {
-                nothing = Amounts.count(beyond, "response")
+                unknownReason =
+                        "no watch delivered all events from the first revision, so the responses cannot be replayed";
+            } else if (beyondLog > 0) {
+                unknownReason = Formats.count(beyondLog, "response")
                         + " could be checked only in part, because no watch delivered revision " + (log.end() + 1);
-                details.put("partiallyChecked", beyond);
-            } else if (judged == 0) {
-                nothing = "no request succeeded";
+                details.put("partiallyChecked", beyondLog);
+            } else if (checked == 0) {
+                unknownReason = "no request succeeded";
             } else {
-                nothing = watchProgress.describeLag();
+                unknownReason = watchProgress.describeLag();
             }
             return findings.result(
                     details,
-                    nothing,
-                    Amounts.count(judged, "response") + (judged == 1 ? " is" : " are") + " consistent with "
-                            + Amounts.count(log.end(), "revision"));
+                    unknownReason,
+                    Formats.count(checked, "response") + (checked == 1 ? " is" : " are") + " consistent with "
+                            + Formats.count(log.end(), "revision"));
         }
     }
 }

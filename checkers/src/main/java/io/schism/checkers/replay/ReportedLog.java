@@ -2,11 +2,11 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.EtcdReport.WatchStream;
-import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,16 +37,16 @@ final class ReportedLog {
             for (Fields response : watch.responses()) {
                 for (Object each : response.list("Events")) {
                     Fields event = Fields.of(each);
-                    long position = event.number("Revision");
-                    changes.computeIfAbsent(position, fresh -> new LinkedHashMap<>())
+                    long revision = event.number("Revision");
+                    changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>())
                             .putIfAbsent(event.text("Key"), value(event));
                     if (watch.ofAllKeys() && watch.from() <= 2) {
-                        watched = Math.max(watched, position);
+                        watched = Math.max(watched, revision);
                     }
                 }
             }
         }
-        requests.forEach(this::take);
+        requests.forEach(this::addRequest);
         build();
     }
 
@@ -54,7 +54,7 @@ final class ReportedLog {
         return event.text("Type").equals("delete-operation") ? null : ReportedRequest.text(event.get("Value"));
     }
 
-    private void take(ReportedRequest request) {
+    private void addRequest(ReportedRequest request) {
         List<StoreRequest> steps = request.input() instanceof Txn txn
                 ? request.output().get("Txn") != null
                                 && Fields.of(request.output().get("Txn")).flag("Failure")
@@ -66,12 +66,12 @@ final class ReportedLog {
                 leases.put(List.of(put.key(), put.value()), put.lease());
             }
         }
-        long position = request.position();
-        if (request.outcome() != Operation.Type.OK || position <= watched) {
+        long revision = request.revision();
+        if (request.outcome() != Operation.Type.OK || revision <= watched) {
             return;
         }
         if (request.input() instanceof Revoke revoke) {
-            revocations.put(position, revoke.lease());
+            revocations.put(revision, revoke.lease());
             return;
         }
         List<?> results = request.output().get("Txn") == null
@@ -79,51 +79,51 @@ final class ReportedLog {
                 : Fields.of(request.output().get("Txn")).list("Results");
         for (int i = 0; i < Math.min(steps.size(), results.size()); i++) {
             if (steps.get(i) instanceof Put put) {
-                acknowledged(position, put.key(), put.value());
+                acknowledged(revision, put.key(), put.value());
             } else if (steps.get(i) instanceof Delete delete
                     && Fields.of(results.get(i)).number("Deleted", 0) > 0) {
-                acknowledged(position, delete.keys().first(), null);
+                acknowledged(revision, delete.keys().first(), null);
             }
         }
     }
 
-    private void acknowledged(long position, String key, @Nullable String value) {
-        changes.computeIfAbsent(position, fresh -> new LinkedHashMap<>()).putIfAbsent(key, value);
+    private void acknowledged(long revision, String key, @Nullable String value) {
+        changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>()).putIfAbsent(key, value);
     }
 
     private void build() {
         Map<String, Entry> state = new LinkedHashMap<>();
-        revocations.keySet().forEach(position -> changes.computeIfAbsent(position, fresh -> new LinkedHashMap<>()));
-        changes.forEach((position, changed) -> {
-            Long revoked = revocations.get(position);
+        revocations.keySet().forEach(revision -> changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>()));
+        changes.forEach((revision, changed) -> {
+            Long revoked = revocations.get(revision);
             if (changed.isEmpty() && revoked != null) {
                 state.values().stream()
                         .filter(entry -> entry.lease() == revoked)
                         .forEach(entry -> changed.put(entry.key(), null));
             }
-            Map<String, Entry> made = new LinkedHashMap<>();
+            Map<String, Entry> revisionEntries = new LinkedHashMap<>();
             changed.forEach((key, value) -> {
-                Entry entry = following(state.get(key), key, position, value);
-                made.put(key, entry);
+                Entry entry = nextEntry(state.get(key), key, revision, value);
+                revisionEntries.put(key, entry);
                 if (value == null) {
                     state.remove(key);
                 } else {
                     state.put(key, entry);
                 }
             });
-            entries.put(position, made);
+            entries.put(revision, revisionEntries);
         });
     }
 
-    private Entry following(@Nullable Entry before, String key, long position, @Nullable String value) {
+    private Entry nextEntry(@Nullable Entry before, String key, long revision, @Nullable String value) {
         return value == null
-                ? Entry.deletion(key, position)
+                ? Entry.deletion(key, revision)
                 : new Entry(
                         key,
-                        position,
+                        revision,
                         value,
                         before == null ? 1 : before.version() + 1,
-                        before == null ? position : before.created(),
+                        before == null ? revision : before.createRevision(),
                         lease(key, value));
     }
 
@@ -136,28 +136,33 @@ final class ReportedLog {
         Entry known = entries.getOrDefault(modified, Map.of()).get(key);
         return known == null
                 ? new Entry(key, modified, value, version, 0, lease(key, value))
-                : new Entry(key, modified, value, version, known.created(), known.lease());
+                : new Entry(key, modified, value, version, known.createRevision(), known.lease());
     }
 
     /** Returns the events of a watch response. */
-    List<Entry> told(Fields response) {
-        List<Entry> told = new ArrayList<>();
+    List<Entry> events(Fields response) {
+        List<Entry> events = new ArrayList<>();
         for (Object each : response.list("Events")) {
             Fields event = Fields.of(each);
             String key = event.text("Key");
-            long position = event.number("Revision");
+            long revision = event.number("Revision");
             String value = value(event);
             Entry known = Objects.requireNonNull(
-                    entries.getOrDefault(position, Map.of()).get(key), "every event is known");
-            told.add(
+                    entries.getOrDefault(revision, Map.of()).get(key), "every event is known");
+            events.add(
                     Objects.equals(value, known.value())
                             ? known
                             : value == null
-                                    ? Entry.deletion(key, position)
+                                    ? Entry.deletion(key, revision)
                                     : new Entry(
-                                            key, position, value, known.version(), known.created(), lease(key, value)));
+                                            key,
+                                            revision,
+                                            value,
+                                            known.version(),
+                                            known.createRevision(),
+                                            lease(key, value)));
         }
-        return told;
+        return events;
     }
 
     /** Returns the first revision after those that watches of all keys delivered. */
@@ -166,13 +171,13 @@ final class ReportedLog {
     }
 
     /** Returns the changes from {@link #restFrom} up to the first gap. */
-    Optional<Told> rest() {
+    Optional<WatchResponse> rest() {
         List<Entry> rest = new ArrayList<>();
-        long position = watched;
-        while (position == 0 || entries.containsKey(position + 1)) {
-            position++;
-            rest.addAll(entries.getOrDefault(position, Map.of()).values());
+        long revision = watched;
+        while (revision == 0 || entries.containsKey(revision + 1)) {
+            revision++;
+            rest.addAll(entries.getOrDefault(revision, Map.of()).values());
         }
-        return position == watched ? Optional.empty() : Optional.of(new Told(position, rest));
+        return revision == watched ? Optional.empty() : Optional.of(new WatchResponse(revision, rest));
     }
 }

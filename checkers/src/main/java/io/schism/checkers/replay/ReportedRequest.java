@@ -1,13 +1,7 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Comparison.Sign;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Done;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Leased;
-import io.schism.checkers.replay.StoreAnswer.Written;
+import io.schism.checkers.replay.Comparison.Operator;
 import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
@@ -16,6 +10,12 @@ import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.EmptyResponse;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,34 +47,36 @@ record ReportedRequest(
      * @throws IllegalArgumentException if the request is malformed
      */
     static @Nullable ReportedRequest of(Fields fields) {
-        Fields sent = Fields.of(fields.get("Input"));
-        StoreRequest input = request(sent);
+        Fields inputFields = Fields.of(fields.get("Input"));
+        StoreRequest input = request(inputFields);
         if (input == null) {
             return null;
         }
         Fields output = Fields.of(fields.get("Output"));
-        String refused = output.text("ClientError", "");
+        String clientError = output.text("ClientError", "");
         String error = output.text("Error", "");
-        boolean answered = refused.isEmpty() && error.isEmpty() && !output.flag("Persisted");
+        boolean ok = clientError.isEmpty() && error.isEmpty() && !output.flag("Persisted");
         ReportedRequest request = new ReportedRequest(
                 (int) fields.number("ClientId"),
                 fields.number("Call"),
                 fields.number("Return"),
                 input,
-                input instanceof Grant ? Fields.of(sent.get("LeaseGrant")).number("LeaseID", 0) : 0,
+                input instanceof Grant
+                        ? Fields.of(inputFields.get("LeaseGrant")).number("LeaseID", 0)
+                        : 0,
                 output,
-                answered
+                ok
                         ? Operation.Type.OK
-                        : refused.isEmpty() && !input.readOnly() ? Operation.Type.INFO : Operation.Type.FAIL,
-                answered ? null : refused + error);
-        if (answered) {
-            request.answer(new ReportedLog(List.of(), List.of())); // Validate now, while the line number is known.
+                        : clientError.isEmpty() && !input.readOnly() ? Operation.Type.INFO : Operation.Type.FAIL,
+                ok ? null : clientError + error);
+        if (ok) {
+            request.response(new ReportedLog(List.of(), List.of())); // Validate now, while the line number is known.
         }
         return request;
     }
 
     /** Returns the revision of the response, or 0 if it has none. */
-    long position() {
+    long revision() {
         return Math.max(0, output.number("Revision", 0));
     }
 
@@ -99,7 +101,7 @@ record ReportedRequest(
     private static Get get(Fields range, long at) {
         String end = range.text("End", "");
         return new Get(
-                new Keys(range.text("Start"), end.isEmpty() ? null : end.equals("\0") ? "\uffff" : end),
+                new KeyRange(range.text("Start"), end.isEmpty() ? null : end.equals("\0") ? "\uffff" : end),
                 at,
                 range.number("Limit", 0),
                 null,
@@ -115,7 +117,7 @@ record ReportedRequest(
             conditions.add(new Comparison(
                     condition.text("Key"),
                     version > 0 ? Column.VERSION : Column.MODIFIED,
-                    Sign.EQUAL,
+                    Operator.EQUAL,
                     version > 0 ? version : condition.number("ExpectedRevision", 0)));
         }
         List<StoreRequest> then = steps(txn.list("OperationsOnSuccess"));
@@ -138,7 +140,9 @@ record ReportedRequest(
                         }
                         case "delete-operation" ->
                             new Delete(
-                                    Keys.one(Fields.of(operation.get("Delete")).text("Key")), false);
+                                    KeyRange.one(
+                                            Fields.of(operation.get("Delete")).text("Key")),
+                                    false);
                         default -> throw new IllegalArgumentException("a step has the unknown type '" + type + "'");
                     });
         }
@@ -155,41 +159,41 @@ record ReportedRequest(
     // ---- responses
 
     /** Returns the response, with the fields that the file omits taken from the log. */
-    StoreAnswer answer(ReportedLog log) {
-        long position = position();
+    StoreResponse response(ReportedLog log) {
+        long revision = revision();
         if (input instanceof Get get) {
-            return found(get, position, Fields.of(output.get("Range")), log);
+            return found(get, revision, Fields.of(output.get("Range")), log);
         }
         if (input instanceof Grant) {
-            return new Leased(position, lease, 0, 0);
+            return new LeaseResponse(revision, lease, 0, 0);
         }
         if (input instanceof Revoke) {
-            return new Done(position);
+            return new EmptyResponse(revision);
         }
         Fields txn = Fields.of(output.get("Txn"));
         List<?> results = txn.list("Results");
-        if (!(input instanceof Txn asked)) {
-            return step(input, position, Fields.of(results.isEmpty() ? null : results.get(0)), log);
+        if (!(input instanceof Txn txnRequest)) {
+            return step(input, revision, Fields.of(results.isEmpty() ? null : results.get(0)), log);
         }
         boolean succeeded = !txn.flag("Failure");
-        List<StoreRequest> steps = succeeded ? asked.then() : asked.otherwise();
-        List<StoreAnswer> answers = new ArrayList<>();
+        List<StoreRequest> steps = succeeded ? txnRequest.then() : txnRequest.otherwise();
+        List<StoreResponse> responses = new ArrayList<>();
         for (int i = 0; i < Math.min(steps.size(), results.size()); i++) {
-            answers.add(step(steps.get(i), 0, Fields.of(results.get(i)), log));
+            responses.add(step(steps.get(i), 0, Fields.of(results.get(i)), log));
         }
-        return new Decided(position, succeeded, answers);
+        return new TxnResult(revision, succeeded, responses);
     }
 
-    private static StoreAnswer step(StoreRequest step, long position, Fields result, ReportedLog log) {
+    private static StoreResponse step(StoreRequest step, long revision, Fields result, ReportedLog log) {
         if (step instanceof Get get) {
-            return found(get, position, result, log);
+            return found(get, revision, result, log);
         }
         return step instanceof Delete
-                ? new Deleted(position, result.number("Deleted", 0), List.of())
-                : new Written(position, null);
+                ? new DeleteResult(revision, result.number("Deleted", 0), List.of())
+                : new PutResult(revision, null);
     }
 
-    private static Found found(Get get, long position, Fields result, ReportedLog log) {
+    private static GetResult found(Get get, long revision, Fields result, ReportedLog log) {
         List<Entry> entries = new ArrayList<>();
         for (Object each : result.list("KVs")) {
             Fields entry = Fields.of(each);
@@ -200,6 +204,6 @@ record ReportedRequest(
                     entry.number("Version", 0)));
         }
         long count = result.number("Count", 0);
-        return new Found(position, count, get.limit() > 0 && count > entries.size(), entries);
+        return new GetResult(revision, count, get.limit() > 0 && count > entries.size(), entries);
     }
 }

@@ -40,7 +40,7 @@ public sealed interface StoreRequest {
             case "delete" -> new Delete(keys(fields), fields.flag("previous"));
             case "txn" -> Txn.of(fields);
             case "grant" -> new Grant(fields.number("seconds"));
-            case "renew" -> new Renew(fields.number("lease"));
+            case "renew" -> new KeepAlive(fields.number("lease"));
             case "revoke" -> new Revoke(fields.number("lease"));
             case "compact" -> new Compact(fields.number("at"));
             case "lock", "campaign" ->
@@ -61,17 +61,17 @@ public sealed interface StoreRequest {
                         fields.number("node", 0),
                         fields.get("key") == null
                                 ? null
-                                : new Watched(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
+                                : new WatchOptions(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
             default -> throw new IllegalArgumentException("'" + f + "' is not a store request");
         };
     }
 
-    private static Keys keys(Fields fields) {
-        return new Keys(fields.text("key"), fields.get("to") == null ? null : fields.text("to"));
+    private static KeyRange keys(Fields fields) {
+        return new KeyRange(fields.text("key"), fields.get("to") == null ? null : fields.text("to"));
     }
 
-    private static Fields.Builder json(Keys keys) {
-        return new Fields.Builder().put("key", keys.first()).unless("", "to", keys.end());
+    private static Fields.Builder json(KeyRange keys) {
+        return new Fields.Builder().put("key", keys.first()).putUnlessDefault("", "to", keys.end());
     }
 
     /**
@@ -102,14 +102,14 @@ public sealed interface StoreRequest {
             return new Fields.Builder()
                     .put("key", key)
                     .put("value", value)
-                    .unless(0L, "lease", lease)
-                    .unless(false, "previous", previous)
+                    .putUnlessDefault(0L, "lease", lease)
+                    .putUnlessDefault(false, "previous", previous)
                     .build();
         }
 
         @Override
         public String toString() {
-            return "put " + key + "=" + Entry.shortened(value);
+            return "put " + key + "=" + Entry.abbreviate(value);
         }
     }
 
@@ -149,7 +149,7 @@ public sealed interface StoreRequest {
      * @param part what to return for each key
      * @param serializable whether the node may serve the read from its local, possibly stale, state
      */
-    record Get(Keys keys, long at, long limit, @Nullable Order order, Part part, boolean serializable)
+    record Get(KeyRange keys, long at, long limit, @Nullable Order order, Part part, boolean serializable)
             implements StoreRequest {
         public Get {
             Objects.requireNonNull(keys, "keys");
@@ -157,13 +157,13 @@ public sealed interface StoreRequest {
         }
 
         /** Creates a linearizable read of all entries in a range at the latest revision. */
-        public Get(Keys keys) {
+        public Get(KeyRange keys) {
             this(keys, 0, 0, null, Part.ENTRIES, false);
         }
 
         /** Creates a linearizable read of one key at the latest revision. */
         public Get(String key) {
-            this(Keys.one(key));
+            this(KeyRange.one(key));
         }
 
         private static Get of(Fields fields) {
@@ -185,11 +185,11 @@ public sealed interface StoreRequest {
         @Override
         public Map<String, Object> json() {
             return StoreRequest.json(keys)
-                    .unless(0L, "at", at)
-                    .unless(0L, "limit", limit)
-                    .unless("", "order", order == null ? null : order.toString())
-                    .unless("entries", "only", part.name().toLowerCase(Locale.ROOT))
-                    .unless(false, "serializable", serializable)
+                    .putUnlessDefault(0L, "at", at)
+                    .putUnlessDefault(0L, "limit", limit)
+                    .putUnlessDefault("", "order", order == null ? null : order.toString())
+                    .putUnlessDefault("entries", "only", part.name().toLowerCase(Locale.ROOT))
+                    .putUnlessDefault(false, "serializable", serializable)
                     .build();
         }
 
@@ -235,8 +235,8 @@ public sealed interface StoreRequest {
             return switch (this) {
                 case KEY -> Comparator.comparing(Entry::key);
                 case VERSION -> Comparator.comparingLong(Entry::version);
-                case CREATED -> Comparator.comparingLong(Entry::created);
-                case MODIFIED -> Comparator.comparingLong(Entry::modified);
+                case CREATED -> Comparator.comparingLong(Entry::createRevision);
+                case MODIFIED -> Comparator.comparingLong(Entry::modRevision);
                 case VALUE -> Comparator.comparing(entry -> Objects.requireNonNullElse(entry.value(), ""));
             };
         }
@@ -256,10 +256,10 @@ public sealed interface StoreRequest {
     }
 
     /** Deletes a key or a range. Deleting a missing key does not create a revision. */
-    record Delete(Keys keys, boolean previous) implements StoreRequest {
+    record Delete(KeyRange keys, boolean previous) implements StoreRequest {
         /** Creates a delete of one key, without prev_kv. */
         public Delete(String key) {
-            this(Keys.one(key), false);
+            this(KeyRange.one(key), false);
         }
 
         @Override
@@ -269,7 +269,9 @@ public sealed interface StoreRequest {
 
         @Override
         public Map<String, Object> json() {
-            return StoreRequest.json(keys).unless(false, "previous", previous).build();
+            return StoreRequest.json(keys)
+                    .putUnlessDefault(false, "previous", previous)
+                    .build();
         }
 
         @Override
@@ -342,12 +344,12 @@ public sealed interface StoreRequest {
         @Override
         public Map<String, Object> json() {
             return new Fields.Builder()
-                    .unless(
+                    .putUnlessDefault(
                             List.of(),
                             "if",
                             comparisons.stream().<Object>map(Comparison::json).toList())
-                    .unless(List.of(), "then", json(then))
-                    .unless(List.of(), "else", json(otherwise))
+                    .putUnlessDefault(List.of(), "then", json(then))
+                    .putUnlessDefault(List.of(), "else", json(otherwise))
                     .build();
         }
 
@@ -387,7 +389,7 @@ public sealed interface StoreRequest {
     }
 
     /** Sends a keep-alive, which restarts the TTL of a lease. */
-    record Renew(long lease) implements StoreRequest {
+    record KeepAlive(long lease) implements StoreRequest {
         @Override
         public String f() {
             return "renew";
@@ -463,7 +465,7 @@ public sealed interface StoreRequest {
             return new Fields.Builder()
                     .put("name", name)
                     .put("lease", lease)
-                    .unless("", "value", value)
+                    .putUnlessDefault("", "value", value)
                     .build();
         }
 
@@ -490,7 +492,7 @@ public sealed interface StoreRequest {
             return new Fields.Builder()
                     .put("name", name)
                     .put("key", key)
-                    .unless(0L, "created", created)
+                    .putUnlessDefault(0L, "created", created)
                     .put("lease", lease)
                     .build();
         }
@@ -505,12 +507,14 @@ public sealed interface StoreRequest {
      * The options of a watch on a key or a range.
      *
      * @param previous whether events include prev_kv
-     * @param beside the number of additional watches on the same connection. Their keys are never written, so any event
+     * @param idleWatches the number of additional watches on the same connection. Their keys are never written, so any event
      *     that they deliver is a violation.
      */
-    record Watched(Keys keys, boolean previous, long beside) {
+    record WatchOptions(KeyRange keys, boolean previous, long idleWatches) {
         private Fields.Builder json() {
-            return StoreRequest.json(keys).unless(false, "previous", previous).unless(0L, "beside", beside);
+            return StoreRequest.json(keys)
+                    .putUnlessDefault(false, "previous", previous)
+                    .putUnlessDefault(0L, "beside", idleWatches);
         }
     }
 
@@ -518,24 +522,24 @@ public sealed interface StoreRequest {
      * Polls a watch for the events that the node can deliver now.
      *
      * @param from the start revision
-     * @param anew whether to open a new watch instead of continuing the previous one
+     * @param newWatch whether to open a new watch instead of continuing the previous one
      * @param until the revision that the node must eventually deliver, or 0 for no requirement
      * @param node the zero-based index of that node; used only with {@code until}
      * @param watched the keys to watch, or null for all keys. The change log is built from watches of all keys.
      */
     record Changes(
             long from,
-            boolean anew,
+            boolean newWatch,
             long until,
             long node,
-            @Nullable Watched watched) implements StoreRequest {
+            @Nullable WatchOptions watched) implements StoreRequest {
         /** Creates a watch of all keys that does not have to reach any revision. */
-        public Changes(long from, boolean anew) {
-            this(from, anew, 0, 0, null);
+        public Changes(long from, boolean newWatch) {
+            this(from, newWatch, 0, 0, null);
         }
 
         /** Creates a watch of some keys. */
-        public Changes(long from, Watched watched) {
+        public Changes(long from, WatchOptions watched) {
             this(from, false, 0, 0, watched);
         }
 
@@ -548,9 +552,9 @@ public sealed interface StoreRequest {
         public Map<String, Object> json() {
             return (watched == null ? new Fields.Builder() : watched.json())
                     .put("from", from)
-                    .unless(false, "anew", anew)
-                    .unless(0L, "until", until)
-                    .unless(0L, "node", node)
+                    .putUnlessDefault(false, "anew", newWatch)
+                    .putUnlessDefault(0L, "until", until)
+                    .putUnlessDefault(0L, "node", node)
                     .build();
         }
 

@@ -1,6 +1,6 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class StoreText {
             if (response == null) {
                 return Optional.of(request(parsed));
             }
-            StoreAnswer answer = StoreAnswer.of(parsed, response);
+            StoreResponse answer = StoreResponse.of(parsed, response);
             // Evidence shows an excerpt of a long watch response and counts the other events.
             long omitted = Fields.of(response).number("omitted", 0);
             Map<String, Object> fields = new HashMap<>(answer.json());
@@ -46,14 +46,15 @@ public final class StoreText {
             if (!fields.equals(response)) {
                 return Optional.empty();
             }
-            String revision = answer.position() == 0
+            String revision = answer.revision() == 0
                     ? "ok"
-                    : (answer instanceof StoreAnswer.Told ? "up to revision " : "revision ") + answer.position();
+                    : (answer instanceof StoreResponse.WatchResponse ? "up to revision " : "revision ")
+                            + answer.revision();
             String body = body(answer);
             if (omitted > 0) {
-                boolean none = answer instanceof StoreAnswer.Told told
+                boolean none = answer instanceof StoreResponse.WatchResponse told
                         && told.changes().isEmpty();
-                body = (none ? "" : body + ", ") + Amounts.count(omitted, none ? "event" : "other event")
+                body = (none ? "" : body + ", ") + Formats.count(omitted, none ? "event" : "other event")
                         + " not shown";
             }
             return Optional.of(request(parsed) + " → " + revision + (body.isEmpty() ? "" : ": " + body));
@@ -64,7 +65,7 @@ public final class StoreText {
 
     private static String request(StoreRequest request) {
         if (request instanceof StoreRequest.Changes watch) {
-            StoreRequest.Watched watched = watch.watched();
+            StoreRequest.WatchOptions watched = watch.watched();
             return "watch " + (watched == null ? "all keys" : watched.keys()) + " from revision " + watch.from();
         }
         List<String> options = new ArrayList<>();
@@ -88,11 +89,11 @@ public final class StoreText {
         return request + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")");
     }
 
-    private static String body(StoreAnswer answer) {
-        if (answer instanceof StoreAnswer.Written written) {
+    private static String body(StoreResponse answer) {
+        if (answer instanceof StoreResponse.PutResult written) {
             return written.previous() == null ? "" : "prev_kv " + written.previous();
         }
-        if (answer instanceof StoreAnswer.Found found) {
+        if (answer instanceof StoreResponse.GetResult found) {
             String count = "count=" + found.count() + (found.more() ? ", more=true" : "");
             if (found.entries().isEmpty()) {
                 return count;
@@ -100,25 +101,25 @@ public final class StoreText {
             boolean complete = found.count() == found.entries().size() && !found.more();
             return list(found.entries(), Entry::toString) + (complete ? "" : ", " + count);
         }
-        if (answer instanceof StoreAnswer.Deleted deleted) {
-            return "deleted " + Amounts.count(deleted.count(), "key") + previous(deleted.previous());
+        if (answer instanceof StoreResponse.DeleteResult deleted) {
+            return "deleted " + Formats.count(deleted.count(), "key") + previous(deleted.previous());
         }
-        if (answer instanceof StoreAnswer.Decided txn) {
-            return txn.answers().stream()
+        if (answer instanceof StoreResponse.TxnResult txn) {
+            return txn.responses().stream()
                     .map(StoreText::body)
                     .map(step -> step.isEmpty() ? "ok" : step)
                     .collect(Collectors.joining("; ", "succeeded=" + txn.succeeded() + " {", "}"));
         }
-        if (answer instanceof StoreAnswer.Leased leased) {
+        if (answer instanceof StoreResponse.LeaseResponse leased) {
             return "lease " + leased.lease() + " (TTL=" + leased.seconds() + " s)";
         }
-        if (answer instanceof StoreAnswer.Acquired acquired) {
+        if (answer instanceof StoreResponse.AcquireResponse acquired) {
             return acquired.key() + (acquired.created() == 0 ? "" : " (create_revision=" + acquired.created() + ")");
         }
-        if (answer instanceof StoreAnswer.Told events) {
+        if (answer instanceof StoreResponse.WatchResponse events) {
             return events.changes().isEmpty()
                     ? "no event"
-                    : list(events.changes(), event -> event.event() + " (mod_revision=" + event.modified() + ")")
+                    : list(events.changes(), event -> event.event() + " (mod_revision=" + event.modRevision() + ")")
                             + previous(events.previous());
         }
         return "";

@@ -1,9 +1,9 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer.Told;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -51,30 +51,30 @@ final class Witnesses {
     }
 
     private Operation excerpt(int index, Set<Long> revisions) {
-        Operation whole = history.get(index);
-        if (whole.type() != Operation.Type.OK || !whole.f().equals("changes")) {
-            return whole;
+        Operation operation = history.get(index);
+        if (operation.type() != Operation.Type.OK || !operation.f().equals("changes")) {
+            return operation;
         }
-        StoreRequest request =
-                StoreRequest.of(whole.f(), history.get(history.pairOf(index)).value());
-        Told response = (Told) StoreAnswer.of(request, whole.value());
+        StoreRequest request = StoreRequest.of(
+                operation.f(), history.get(history.pairOf(index)).value());
+        WatchResponse response = (WatchResponse) StoreResponse.of(request, operation.value());
         List<Entry> kept = response.changes().stream()
-                .filter(event -> revisions.contains(event.modified()))
+                .filter(event -> revisions.contains(event.modRevision()))
                 .toList();
         if (kept.size() == response.changes().size()) {
-            return whole;
+            return operation;
         }
         List<Entry> previous = response.previous().stream()
                 .filter(old -> kept.stream().anyMatch(event -> event.key().equals(old.key())))
                 .toList();
-        Map<String, Object> value = new LinkedHashMap<>(new Told(response.position(), kept, previous).json());
+        Map<String, Object> value = new LinkedHashMap<>(new WatchResponse(response.revision(), kept, previous).json());
         value.put("omitted", (long) (response.changes().size() - kept.size()));
-        return whole.withKeyAndValue(whole.key(), value);
+        return operation.withKeyAndValue(operation.key(), value);
     }
 
     /** Returns {@code " at 4.124 s"}, or nothing if the operation has no timestamp. */
     static String time(Operation operation) {
-        return Amounts.at(operation.time());
+        return Formats.at(operation.time());
     }
 
     /** Returns the request of an invocation and where it was sent: {@code put k=v on n1}. */

@@ -1,6 +1,6 @@
 /**
  * Checks a revisioned key-value store by replaying its change log; see {@link io.schism.checkers.replay.Replay}.
- * {@link io.schism.checkers.replay.StoreRequest} and {@link io.schism.checkers.replay.StoreAnswer} define both the
+ * {@link io.schism.checkers.replay.StoreRequest} and {@link io.schism.checkers.replay.StoreResponse} define both the
  * client API and the history format.
  */
 @NullMarked

@@ -15,33 +15,33 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
-    @JsonSubTypes.Type(value = Observation.Standing.class, name = "status"),
-    @JsonSubTypes.Type(value = Observation.Copy.class, name = "hash"),
-    @JsonSubTypes.Type(value = Observation.Place.class, name = "revision"),
-    @JsonSubTypes.Type(value = Observation.Silence.class, name = "no-response")
+    @JsonSubTypes.Type(value = Observation.Status.class, name = "status"),
+    @JsonSubTypes.Type(value = Observation.StateHash.class, name = "hash"),
+    @JsonSubTypes.Type(value = Observation.AppliedRevision.class, name = "revision"),
+    @JsonSubTypes.Type(value = Observation.NoResponse.class, name = "no-response")
 })
 public sealed interface Observation {
     /** Returns the node that was queried. */
     String node();
 
     /** Returns the timing of the query. */
-    Occasion occasion();
+    Timing occasion();
 
     /**
      * The timing of a query.
      *
-     * @param asked a time before the query was sent
-     * @param answered a time after the response arrived or the query timed out
+     * @param requestTime a time before the query was sent
+     * @param responseTime a time after the response arrived or the query timed out
      * @param atRest whether the run was over, with all faults healed and all clients stopped
      */
-    record Occasion(
-            @JsonProperty("time") long asked,
-            @JsonProperty("responseTime") long answered,
+    record Timing(
+            @JsonProperty("time") long requestTime,
+            @JsonProperty("responseTime") long responseTime,
             boolean atRest) {
-        public Occasion {
-            if (answered < asked) {
-                throw new IllegalArgumentException(
-                        "the response time (" + answered + " ns) is before the request time (" + asked + " ns)");
+        public Timing {
+            if (responseTime < requestTime) {
+                throw new IllegalArgumentException("the response time (" + responseTime
+                        + " ns) is before the request time (" + requestTime + " ns)");
             }
         }
     }
@@ -55,12 +55,12 @@ public sealed interface Observation {
      * @param vote the node that it voted for in this term, or null if it has not voted or the system does not report
      *     votes
      * @param leader the leader that it knows of, or null
-     * @param commit its commit index, or {@link #UNTOLD} if the system reports only the applied index
+     * @param commit its commit index, or {@link #NOT_REPORTED} if the system reports only the applied index
      * @param applied its applied index, which may have been read after {@code commit}
      */
-    record Standing(
+    record Status(
             String node,
-            @JsonUnwrapped Occasion occasion,
+            @JsonUnwrapped Timing occasion,
             boolean coherent,
             @JsonProperty("isLeader") boolean leads,
             long term,
@@ -70,9 +70,9 @@ public sealed interface Observation {
             long applied)
             implements Observation {
         /** The value of an index that the node did not report. */
-        public static final long UNTOLD = -1;
+        public static final long NOT_REPORTED = -1;
 
-        public Standing {
+        public Status {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
         }
@@ -81,18 +81,18 @@ public sealed interface Observation {
     /**
      * The hash of a node's state.
      *
-     * @param position the revision or log index of the hashed state
+     * @param revision the revision or log index of the hashed state
      * @param base the start of the hashed range, such as etcd's compact revision. Only hashes with the same base are
      *     comparable.
      */
-    record Copy(
+    record StateHash(
             String node,
-            @JsonUnwrapped Occasion occasion,
-            @JsonProperty("revision") long position,
+            @JsonUnwrapped Timing occasion,
+            @JsonProperty("revision") long revision,
             long base,
-            @JsonProperty("hash") long digest)
+            @JsonProperty("hash") long hash)
             implements Observation {
-        public Copy {
+        public StateHash {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
         }
@@ -103,14 +103,14 @@ public sealed interface Observation {
      * applied index.
      *
      * @param applied the index of the last applied entry
-     * @param position the revision after exactly that entry
+     * @param revision the revision after exactly that entry
      */
-    record Place(
+    record AppliedRevision(
             String node,
-            @JsonUnwrapped Occasion occasion,
+            @JsonUnwrapped Timing occasion,
             long applied,
-            @JsonProperty("revision") long position) implements Observation {
-        public Place {
+            @JsonProperty("revision") long revision) implements Observation {
+        public AppliedRevision {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
         }
@@ -119,30 +119,30 @@ public sealed interface Observation {
     /**
      * A query that got no usable response.
      *
-     * @param question the kind of query
-     * @param why the error
+     * @param query the kind of query
+     * @param error the error
      */
-    record Silence(
+    record NoResponse(
             String node,
-            @JsonUnwrapped Occasion occasion,
-            @JsonProperty("request") Question question,
-            @JsonProperty("error") String why)
+            @JsonUnwrapped Timing occasion,
+            @JsonProperty("request") Query query,
+            @JsonProperty("error") String error)
             implements Observation {
-        public Silence {
+        public NoResponse {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
-            Objects.requireNonNull(question, "question");
-            Objects.requireNonNull(why, "why");
+            Objects.requireNonNull(query, "query");
+            Objects.requireNonNull(error, "error");
         }
     }
 
     /** The kind of a query. */
-    enum Question {
-        /** A query for a {@link Standing}. */
+    enum Query {
+        /** A query for a {@link Status}. */
         @JsonProperty("status")
-        STANDING,
-        /** A query for a {@link Copy}. */
+        STATUS,
+        /** A query for a {@link StateHash}. */
         @JsonProperty("hash")
-        COPY
+        HASH
     }
 }

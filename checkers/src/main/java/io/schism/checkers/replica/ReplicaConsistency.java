@@ -1,15 +1,15 @@
 package io.schism.checkers.replica;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Restores;
-import io.schism.checkers.replica.Observation.Standing;
+import io.schism.checkers.replica.Observation.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -56,19 +56,21 @@ public final class ReplicaConsistency implements Checker {
         if (observations.isEmpty()) {
             return CheckResult.unknown(NAME, "no node status was collected");
         }
-        Answers answers = Answers.of(observations, Restores.in(history));
+        Observations responses = Observations.of(observations, Restores.in(history));
         List<CheckResult> parts = new ArrayList<>();
-        if (answers.tellTerms()) {
-            parts.add(new Terms(answers, new Terms.Faults(FaultPeriod.in(history))).check());
-            parts.add(new Leaders(answers).check());
+        if (responses.reportsTerms()) {
+            parts.add(new Terms(responses, new Terms.Faults(FaultPeriod.in(history))).check());
+            parts.add(new Leaders(responses).check());
         }
-        if (answers.tellCommits()) {
-            parts.add(new Applied(answers).check());
+        if (responses.reportsCommitIndex()) {
+            parts.add(new Applied(responses).check());
         }
-        parts.add(new Copies(answers).check());
+        parts.add(new StateHashes(responses).check());
         Verdict worst = parts.stream().map(CheckResult::verdict).reduce(Verdict.VALID, Verdict::and);
-        String leftOut = answers.tellTerms() || !answers.tellCommits() ? "" : answers.withoutTerms();
-        return new CheckResult(NAME, worst, reason(parts, worst) + leftOut, details(answers), List.of(), parts);
+        String uncheckedSuffix =
+                responses.reportsTerms() || !responses.reportsCommitIndex() ? "" : responses.uncheckedTermsSuffix();
+        return new CheckResult(
+                NAME, worst, reason(parts, worst) + uncheckedSuffix, details(responses), List.of(), parts);
     }
 
     /** Joins the reasons of the parts that have the worst verdict. */
@@ -81,22 +83,22 @@ public final class ReplicaConsistency implements Checker {
     }
 
     /** Returns the last reported status of each node. */
-    private static Map<String, @Nullable Object> details(Answers answers) {
+    private static Map<String, @Nullable Object> details(Observations responses) {
         List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
-        for (String node : answers.nodes()) {
-            List<Standing> said = answers.standings(node);
-            Map<String, @Nullable Object> line = new LinkedHashMap<>();
-            line.put("node", node);
-            line.put("responses", (long) said.size());
-            line.put(
+        for (String node : responses.nodes()) {
+            List<Status> statuses = responses.statuses(node);
+            Map<String, @Nullable Object> row = new LinkedHashMap<>();
+            row.put("node", node);
+            row.put("responses", (long) statuses.size());
+            row.put(
                     "noResponses",
-                    answers.silences().stream()
-                            .filter(silence -> silence.node().equals(node))
+                    responses.noResponses().stream()
+                            .filter(noResponse -> noResponse.node().equals(node))
                             .count());
-            if (!said.isEmpty()) {
-                line.putAll(Answers.line(said.get(said.size() - 1)));
+            if (!statuses.isEmpty()) {
+                row.putAll(Observations.row(statuses.get(statuses.size() - 1)));
             }
-            nodes.add(line);
+            nodes.add(row);
         }
         return Map.of("nodes", nodes);
     }
@@ -105,27 +107,26 @@ public final class ReplicaConsistency implements Checker {
      * Checks election safety: at most one leader per term (Ongaro and Ousterhout, 2014, figure 3). Only a node's claim
      * about its own leadership counts. Simultaneous leaders of different terms are legal.
      */
-    record Leaders(Answers answers) {
+    record Leaders(Observations responses) {
         static final String NAME = "leaders";
 
         CheckResult check() {
-            Findings findings = new Findings(NAME);
-            Map<Term, Map<String, Standing>> leaders = new TreeMap<>();
-            for (String node : answers.nodes()) {
-                for (Standing standing : answers.coherent(node)) {
-                    if (!standing.leads()) {
+            ViolationCollector findings = new ViolationCollector(NAME);
+            Map<Term, Map<String, Status>> leaders = new TreeMap<>();
+            for (String node : responses.nodes()) {
+                for (Status status : responses.coherent(node)) {
+                    if (!status.leads()) {
                         continue;
                     }
-                    Map<String, Standing> term = leaders.computeIfAbsent(
-                            new Term(answers.restoresBefore(standing), standing.term()), key -> new LinkedHashMap<>());
-                    if (term.putIfAbsent(node, standing) == null && term.size() > 1) {
-                        Standing other = term.values().iterator().next();
+                    Map<String, Status> term = leaders.computeIfAbsent(
+                            new Term(responses.restoresBefore(status), status.term()), key -> new LinkedHashMap<>());
+                    if (term.putIfAbsent(node, status) == null && term.size() > 1) {
+                        Status other = term.values().iterator().next();
                         findings.add(
                                 "two-leaders",
-                                "Two leaders in term " + standing.term() + ": " + other.node() + " and "
-                                        + standing.node(),
+                                "Two leaders in term " + status.term() + ": " + other.node() + " and " + status.node(),
                                 List.of(),
-                                Answers.shown(other, standing));
+                                Observations.details(other, status));
                     }
                 }
             }
@@ -135,10 +136,10 @@ public final class ReplicaConsistency implements Checker {
             details.put("leaders", byTerm);
             return findings.result(
                     details,
-                    leaders.isEmpty() ? "no leader was observed" + answers.withoutTerms() : null,
+                    leaders.isEmpty() ? "no leader was observed" + responses.uncheckedTermsSuffix() : null,
                     leaders.size() == 1
                             ? "one leader in " + leaders.keySet().iterator().next()
-                            : "one leader per term in " + Amounts.count(leaders.size(), "term"));
+                            : "one leader per term in " + Formats.count(leaders.size(), "term"));
         }
 
         /** A term, qualified by the number of restores, because a restored cluster reuses term numbers. */
@@ -165,37 +166,39 @@ public final class ReplicaConsistency implements Checker {
      * therefore needs three consecutive responses: a node that restarted twice would not have applied as many entries
      * again.
      */
-    record Applied(Answers answers) {
+    record Applied(Observations responses) {
         static final String NAME = "applied";
 
         CheckResult check() {
-            Findings findings = new Findings(NAME);
-            long judged = 0;
-            for (String node : answers.nodes()) {
-                List<Standing> said = answers.standings(node);
-                judged += said.size();
-                for (int i = 2; i < said.size(); i++) {
-                    Standing first = said.get(i - 2);
-                    Standing second = said.get(i - 1);
-                    Standing third = said.get(i);
-                    boolean comparable = answers.restoresBefore(first) == answers.restoresBefore(third);
+            ViolationCollector findings = new ViolationCollector(NAME);
+            long checked = 0;
+            for (String node : responses.nodes()) {
+                List<Status> statuses = responses.statuses(node);
+                checked += statuses.size();
+                for (int i = 2; i < statuses.size(); i++) {
+                    Status first = statuses.get(i - 2);
+                    Status second = statuses.get(i - 1);
+                    Status third = statuses.get(i);
+                    boolean comparable = responses.restoresBefore(first) == responses.restoresBefore(third);
                     if (comparable && ahead(first, second) && ahead(second, third)) {
                         findings.add(
                                 "applied-before-committed",
                                 "Applied before committed: " + node + " reported applied index " + first.applied()
-                                        + Amounts.at(first.occasion().answered()) + ", but later only commit index "
+                                        + Formats.at(first.occasion().responseTime()) + ", but later only commit index "
                                         + second.commit()
-                                        + Amounts.at(second.occasion().answered()),
+                                        + Formats.at(second.occasion().responseTime()),
                                 List.of(),
-                                Answers.shown(first, second, third));
+                                Observations.details(first, second, third));
                     }
                 }
             }
             return findings.result(
-                    Map.of("responses", judged), answers.missingStandings(), "no node applied an uncommitted entry");
+                    Map.of("responses", checked),
+                    responses.missingStatusReason(),
+                    "no node applied an uncommitted entry");
         }
 
-        private static boolean ahead(Standing first, Standing second) {
+        private static boolean ahead(Status first, Status second) {
             return second.commit() < first.applied() && second.applied() >= first.applied();
         }
     }

@@ -1,11 +1,11 @@
 package io.schism.checkers.replica;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Stalls;
-import io.schism.checkers.replica.Observation.Standing;
+import io.schism.checkers.replica.Observation.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,62 +22,66 @@ import org.jspecify.annotations.Nullable;
  * <p>A term is in memory shortly before it is on disk, and is binding only once it is on disk. A status therefore
  * counts only if the next one confirms it and no fault affected the node in between.
  */
-record Terms(Answers answers, Faults troubles) {
+record Terms(Observations responses, Faults faults) {
     static final String NAME = "terms";
 
     CheckResult check() {
-        Findings findings = new Findings(NAME);
-        long judged = answers.nodes().stream()
-                .mapToLong(node -> check(answers.coherent(node), findings))
+        ViolationCollector findings = new ViolationCollector(NAME);
+        long checked = responses.nodes().stream()
+                .mapToLong(node -> check(responses.coherent(node), findings))
                 .sum();
         return findings.result(
-                Map.of("responses", judged),
+                Map.of("responses", checked),
                 null,
-                "no term decreased and no vote changed in " + Amounts.count(judged, "status response")
-                        + answers.withoutTerms());
+                "no term decreased and no vote changed in " + Formats.count(checked, "status response")
+                        + responses.uncheckedTermsSuffix());
     }
 
-    private long check(List<Standing> answers, Findings findings) {
-        @Nullable Standing bound = null;
-        Map<Long, Standing> votes = new HashMap<>();
-        for (int i = 0; i < answers.size(); i++) {
-            Standing now = answers.get(i);
-            if (i > 0 && troubles.replacedBetween(answers.get(i - 1), now)) {
-                bound = null;
+    private long check(List<Status> responses, ViolationCollector findings) {
+        @Nullable Status highestPersisted = null;
+        Map<Long, Status> votes = new HashMap<>();
+        for (int i = 0; i < responses.size(); i++) {
+            Status current = responses.get(i);
+            if (i > 0 && faults.replacedBetween(responses.get(i - 1), current)) {
+                highestPersisted = null;
                 votes.clear();
             }
-            if (bound != null && now.term() < bound.term()) {
+            if (highestPersisted != null && current.term() < highestPersisted.term()) {
                 findings.add(
                         "term-decreased",
-                        "Term decreased: " + now.node() + " reported term " + now.term()
-                                + Amounts.at(now.occasion().answered()) + ", but had already reported term "
-                                + bound.term() + Amounts.at(bound.occasion().answered()),
+                        "Term decreased: " + current.node() + " reported term " + current.term()
+                                + Formats.at(current.occasion().responseTime()) + ", but had already reported term "
+                                + highestPersisted.term()
+                                + Formats.at(highestPersisted.occasion().responseTime()),
                         List.of(),
-                        Answers.shown(bound, now));
-                bound = null; // Report each decrease once.
+                        Observations.details(highestPersisted, current));
+                highestPersisted = null; // Report each decrease once.
             }
-            Standing voted = votes.get(now.term());
-            if (voted != null && now.vote() != null && !now.vote().equals(voted.vote())) {
+            Status earlierVote = votes.get(current.term());
+            if (earlierVote != null && current.vote() != null && !current.vote().equals(earlierVote.vote())) {
                 findings.add(
                         "vote-changed",
-                        "Vote changed in term " + now.term() + ": " + now.node() + " reported a vote for " + now.vote()
-                                + Amounts.at(now.occasion().answered()) + ", but had already voted for " + voted.vote(),
+                        "Vote changed in term " + current.term() + ": " + current.node() + " reported a vote for "
+                                + current.vote() + Formats.at(current.occasion().responseTime())
+                                + ", but had already voted for " + earlierVote.vote(),
                         List.of(),
-                        Answers.shown(voted, now));
-                votes.put(now.term(), now);
+                        Observations.details(earlierVote, current));
+                votes.put(current.term(), current);
             }
-            Standing before = i == 0 ? null : answers.get(i - 1);
-            if (before != null && !troubles.held(before, now)) {
-                bound = greater(bound, before.term() <= now.term() ? before : now);
-                if (before.term() == now.term() && before.vote() != null && Objects.equals(before.vote(), now.vote())) {
-                    votes.putIfAbsent(now.term(), before);
+            Status before = i == 0 ? null : responses.get(i - 1);
+            if (before != null && !faults.affected(before, current)) {
+                highestPersisted = greater(highestPersisted, before.term() <= current.term() ? before : current);
+                if (before.term() == current.term()
+                        && before.vote() != null
+                        && Objects.equals(before.vote(), current.vote())) {
+                    votes.putIfAbsent(current.term(), before);
                 }
             }
         }
-        return answers.size();
+        return responses.size();
     }
 
-    private static Standing greater(@Nullable Standing one, Standing other) {
+    private static Status greater(@Nullable Status one, Status other) {
         return one == null || other.term() > one.term() ? other : one;
     }
 
@@ -94,21 +98,21 @@ record Terms(Answers answers, Faults troubles) {
          * Returns whether a fault affected the node between two responses. A slow disk can keep a term in memory for
          * seconds. If the node is killed then, it may forget that term without violating Raft.
          */
-        boolean held(Standing first, Standing second) {
+        boolean affected(Status first, Status second) {
             return between(first, second).findAny().isPresent();
         }
 
         /** Returns whether the node may have lost its persistent state legally between two responses. */
-        boolean replacedBetween(Standing first, Standing second) {
+        boolean replacedBetween(Status first, Status second) {
             return between(first, second).anyMatch(fault -> REPLACING.contains(fault.family()));
         }
 
-        private Stream<FaultPeriod> between(Standing first, Standing second) {
+        private Stream<FaultPeriod> between(Status first, Status second) {
             return periods.stream()
                     .filter(fault -> !Stalls.isStall(fault) && fault.targets().contains(first.node()))
-                    .filter(fault -> fault.from() <= second.occasion().answered()
+                    .filter(fault -> fault.from() <= second.occasion().responseTime()
                             && (!fault.healed()
-                                    || fault.to() >= first.occasion().asked()));
+                                    || fault.to() >= first.occasion().requestTime()));
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.schism.checkers.saga;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.HashMap;
@@ -53,16 +53,16 @@ public final class Saga implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        Known known = new Known(history);
-        Set<Long> judged = new HashSet<>();
+        ViolationCollector findings = new ViolationCollector(NAME);
+        OrderStates states = new OrderStates(history);
+        Set<Long> checked = new HashSet<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             if (!operation.ofClient() || !(operation.value() instanceof Map<?, ?> value)) {
                 continue;
             }
             if (operation.type() == Operation.Type.INVOKE) {
-                known.begins(operation, value);
+                states.begins(operation, value);
                 continue;
             }
             switch (operation.f()) {
@@ -70,107 +70,113 @@ public final class Saga implements Checker {
                     if (operation.type() == Operation.Type.OK && "gone".equals(value.get("end"))) {
                         lost(history, i, value, findings);
                     }
-                    known.placed(i, operation, value);
+                    states.placed(i, operation, value);
                 }
-                case "settle" -> known.settled(i, operation, value);
-                case "inspect" -> inspect(history, i, value, known, judged, findings);
+                case "settle" -> states.settled(i, operation, value);
+                case "inspect" -> inspect(history, i, value, states, checked, findings);
                 default -> {
                     // Other operations do not affect orders.
                 }
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("placed", (long) known.begun.size());
-        details.put("settled", (long) known.settled.size());
-        details.put("inspectedAfterwards", (long) judged.size());
+        details.put("placed", (long) states.begun.size());
+        details.put("settled", (long) states.settled.size());
+        details.put("inspectedAfterwards", (long) checked.size());
         return findings.result(
                 details,
-                judged.isEmpty() ? "no order was inspected after it was settled" : null,
-                "no violation in " + Amounts.count(judged.size(), "settled order")
-                        + (judged.size() < known.begun.size()
-                                ? "; " + Amounts.count(known.begun.size() - judged.size(), "other order")
+                checked.isEmpty() ? "no order was inspected after it was settled" : null,
+                "no violation in " + Formats.count(checked.size(), "settled order")
+                        + (checked.size() < states.begun.size()
+                                ? "; " + Formats.count(states.begun.size() - checked.size(), "other order")
                                         + " not inspected"
                                 : ""));
     }
 
-    private static void lost(History history, int position, Map<?, ?> value, Findings findings) {
-        Operation placing = history.get(position);
+    private static void lost(History history, int index, Map<?, ?> value, ViolationCollector findings) {
+        Operation placing = history.get(index);
         findings.add(
                 "lost-order",
                 "Lost order: process " + placing.process() + " started order " + value.get("order")
-                        + ", but it no longer existed" + Amounts.at(placing.time()),
-                List.of(history.get(history.pairOf(position)), placing),
+                        + ", but it no longer existed" + Formats.at(placing.time()),
+                List.of(history.get(history.pairOf(index)), placing),
                 Map.of());
     }
 
     private static void inspect(
-            History history, int position, Map<?, ?> value, Known known, Set<Long> judged, Findings findings) {
-        Operation inspection = history.get(position);
+            History history,
+            int index,
+            Map<?, ?> value,
+            OrderStates states,
+            Set<Long> checked,
+            ViolationCollector findings) {
+        Operation inspection = history.get(index);
         if (inspection.type() != Operation.Type.OK) {
             return;
         }
         if (!(value.get("orders") instanceof List<?> orders)) {
-            findings.unfit(inspection, "an inspection must return a list in \"orders\"");
+            findings.malformed(inspection, "an inspection must return a list in \"orders\"");
             return;
         }
-        int begin = history.pairOf(position);
+        int begin = history.pairOf(index);
         for (Object one : orders) {
             if (one instanceof Map<?, ?> seen
                     && seen.get("order") instanceof Long order
                     && seen.get("steps") instanceof List<?> steps) {
-                Operation shown = inspection.withKeyAndValue(inspection.key(), Map.of("orders", List.of(one)));
-                judge(history.get(begin), shown, begin, order, steps, known, judged, findings);
+                Operation excerpt = inspection.withKeyAndValue(inspection.key(), Map.of("orders", List.of(one)));
+                checkOrder(history.get(begin), excerpt, begin, order, steps, states, checked, findings);
             } else {
-                findings.unfit(inspection, "each inspected order needs an integer \"order\" and a list of \"steps\"");
+                findings.malformed(
+                        inspection, "each inspected order needs an integer \"order\" and a list of \"steps\"");
             }
         }
     }
 
-    private static void judge(
+    private static void checkOrder(
             Operation invocation,
             Operation inspection,
             int begin,
             long order,
             List<?> steps,
-            Known known,
-            Set<Long> judged,
-            Findings findings) {
+            OrderStates states,
+            Set<Long> checked,
+            ViolationCollector findings) {
         long done = steps.stream().filter(Boolean.TRUE::equals).count();
         String found = "process " + inspection.process() + " found order " + order + " with " + describe(steps)
-                + Amounts.at(inspection.time());
+                + Formats.at(inspection.time());
         if (done > 0 && steps.subList(0, (int) done).contains(false)) {
             findings.add(
                     "steps-out-of-order", "Steps out of order: " + found, List.of(invocation, inspection), Map.of());
         }
-        Integer settled = known.settled.get(order);
+        Integer settled = states.settled.get(order);
         if (settled != null && settled < begin) {
-            if (known.begun.contains(order)) {
-                judged.add(order);
+            if (states.begun.contains(order)) {
+                checked.add(order);
             }
             if (done != 0 && done != steps.size()) {
                 findings.add(
                         "incomplete-saga",
                         "Incomplete saga: " + found + ", after the order was settled",
-                        List.of(known.at(settled), invocation, inspection),
+                        List.of(states.at(settled), invocation, inspection),
                         Map.of());
             }
         }
-        Integer end = known.ends.get(order);
+        Integer end = states.ends.get(order);
         if (end == null || end > begin) {
             return;
         }
-        if (known.whole(end) && done < steps.size()) {
+        if (states.isComplete(end) && done < steps.size()) {
             findings.add(
                     "missing-step",
                     "Missing step: " + found + ", after the order was acknowledged as complete",
-                    List.of(known.at(end), invocation, inspection),
+                    List.of(states.at(end), invocation, inspection),
                     Map.of());
         }
-        if (!known.whole(end) && done > 0) {
+        if (!states.isComplete(end) && done > 0) {
             findings.add(
                     "missing-compensation",
-                    "Missing compensation: " + found + known.undone(end),
-                    List.of(known.at(end), invocation, inspection),
+                    "Missing compensation: " + found + states.describeAbort(end),
+                    List.of(states.at(end), invocation, inspection),
                     Map.of());
         }
     }
@@ -186,13 +192,13 @@ public final class Saga implements Checker {
     }
 
     /** The history indexes at which each order was first definitely settled, and at which its placement ended. */
-    private static final class Known {
+    private static final class OrderStates {
         private final History history;
         private final Set<Long> begun = new HashSet<>();
         private final Map<Long, Integer> settled = new HashMap<>();
         private final Map<Long, Integer> ends = new HashMap<>();
 
-        Known(History history) {
+        OrderStates(History history) {
             this.history = history;
         }
 
@@ -202,32 +208,32 @@ public final class Saga implements Checker {
             }
         }
 
-        void placed(int position, Operation operation, Map<?, ?> value) {
+        void placed(int index, Operation operation, Map<?, ?> value) {
             if (operation.type() != Operation.Type.INFO && value.get("order") instanceof Long order) {
-                ends.putIfAbsent(order, position);
+                ends.putIfAbsent(order, index);
             }
         }
 
-        void settled(int position, Operation operation, Map<?, ?> value) {
+        void settled(int index, Operation operation, Map<?, ?> value) {
             if (operation.type() == Operation.Type.OK
                     && value.get("from") instanceof Long from
                     && value.get("to") instanceof Long to) {
                 for (long order = from; order < to; order++) {
-                    settled.putIfAbsent(order, position);
+                    settled.putIfAbsent(order, index);
                 }
             }
         }
 
-        boolean whole(int position) {
-            Operation end = at(position);
+        boolean isComplete(int index) {
+            Operation end = at(index);
             return end.type() == Operation.Type.OK
                     && end.value() instanceof Map<?, ?> value
                     && "whole".equals(value.get("end"));
         }
 
         /** Returns the clause that explains why an order should have no steps. */
-        String undone(int position) {
-            Operation end = at(position);
+        String describeAbort(int index) {
+            Operation end = at(index);
             return end.type() == Operation.Type.FAIL
                     ? ", after the order had failed"
                     : end.value() instanceof Map<?, ?> value && "gone".equals(value.get("end"))
@@ -235,8 +241,8 @@ public final class Saga implements Checker {
                             : ", after the order was compensated";
         }
 
-        Operation at(int position) {
-            return history.get(position);
+        Operation at(int index) {
+            return history.get(index);
         }
     }
 }

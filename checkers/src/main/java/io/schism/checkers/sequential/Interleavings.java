@@ -34,7 +34,7 @@ final class Interleavings {
     private record Hash(long high, long low) {}
 
     /** A stack frame: the applied operation, the register's previous value, and the untried next operations. */
-    private record Frame(int taken, int found, Iterator<Integer> next) {}
+    private record Frame(int applied, int previousValue, Iterator<Integer> next) {}
 
     private final List<Access> accesses;
     private final BudgetMeter meter;
@@ -46,7 +46,7 @@ final class Interleavings {
 
     private final int[] predecessor;
     private final int[] successor;
-    private final boolean[] taken;
+    private final boolean[] applied;
     private final long[] codes;
     private final Map<Integer, List<Integer>> indeterminateByValue = new HashMap<>();
     /** The next {@code ok} operation of each process, in completion order. */
@@ -58,7 +58,7 @@ final class Interleavings {
     /** Creates a search over accesses in invocation order, given the numbers of distinct keys and values. */
     Interleavings(List<Access> accesses, int keys, int values, BudgetMeter meter) {
         int size = accesses.size();
-        meter.occupy(size * 200L + values * 24L);
+        meter.allocate(size * 200L + values * 24L);
         this.accesses = accesses;
         this.meter = meter;
         registers = new int[keys];
@@ -68,7 +68,7 @@ final class Interleavings {
         predecessor = new int[size];
         successor = new int[size];
         Arrays.fill(successor, NONE);
-        taken = new boolean[size];
+        applied = new boolean[size];
         codes = new SplittableRandom(0).longs(2L * (size + values)).toArray();
         heads = new TreeSet<>(Comparator.comparingInt(i -> accesses.get(i).completion()));
         Map<Integer, Integer> lastOk = new HashMap<>();
@@ -95,7 +95,7 @@ final class Interleavings {
     boolean exists() {
         meter.checkTime();
         for (int value = registers.length; value < expected.length; value++) {
-            if (lost(value)) {
+            if (isUnreachable(value)) {
                 return false;
             }
         }
@@ -106,24 +106,25 @@ final class Interleavings {
             if (frame.next().hasNext()) {
                 int next = frame.next().next();
                 int key = accesses.get(next).key();
-                int found = registers[key];
-                take(next);
-                if ((registers[key] == found || !lost(found)) && visited.add(new Hash(high, low))) {
-                    meter.occupy(80);
-                    path.push(new Frame(next, found, candidates()));
+                int previousValue = registers[key];
+                apply(next);
+                if ((registers[key] == previousValue || !isUnreachable(previousValue))
+                        && visited.add(new Hash(high, low))) {
+                    meter.allocate(80);
+                    path.push(new Frame(next, previousValue, candidates()));
                 } else {
-                    undo(next, found);
+                    undo(next, previousValue);
                 }
-            } else if (frame.taken() == NONE) {
+            } else if (frame.applied() == NONE) {
                 return false;
             } else {
-                undo(frame.taken(), path.pop().found());
+                undo(frame.applied(), path.pop().previousValue());
             }
         }
         return true;
     }
 
-    private boolean lost(int value) {
+    private boolean isUnreachable(int value) {
         return expected[value] > 0 && writable[value] == 0;
     }
 
@@ -148,23 +149,23 @@ final class Interleavings {
 
     /** Adds the indeterminate operations that write a value, or that lead to it through further compare-and-sets. */
     private void addWriters(int value, Set<Integer> awaited, List<Integer> candidates) {
-        Deque<Integer> open = new ArrayDeque<>(List.of(value));
-        while (!open.isEmpty()) {
-            int wanted = open.remove();
-            if (!awaited.add(wanted)) {
+        Deque<Integer> queue = new ArrayDeque<>(List.of(value));
+        while (!queue.isEmpty()) {
+            int awaitedValue = queue.remove();
+            if (!awaited.add(awaitedValue)) {
                 continue;
             }
             // Operations with the same effect are interchangeable once they are enabled.
             Set<Integer> effects = new HashSet<>();
-            for (int i : indeterminateByValue.getOrDefault(wanted, List.of())) {
+            for (int i : indeterminateByValue.getOrDefault(awaitedValue, List.of())) {
                 meter.work(1);
                 Access access = accesses.get(i);
-                boolean enabled = !taken[i] && (predecessor[i] == NONE || taken[predecessor[i]]);
+                boolean enabled = !applied[i] && (predecessor[i] == NONE || applied[predecessor[i]]);
                 if (enabled && effects.add(access.expects())) {
                     if (legal(access)) {
                         candidates.add(i);
                     } else {
-                        open.add(access.expects());
+                        queue.add(access.expects());
                     }
                 }
             }
@@ -175,9 +176,9 @@ final class Interleavings {
         return access.expects() == NONE || registers[access.key()] == access.expects();
     }
 
-    private void take(int i) {
+    private void apply(int i) {
         Access access = accesses.get(i);
-        taken[i] = true;
+        applied[i] = true;
         toggle(i);
         count(access, -1);
         if (access.writes() != NONE) {
@@ -191,12 +192,12 @@ final class Interleavings {
         }
     }
 
-    private void undo(int i, int found) {
+    private void undo(int i, int previousValue) {
         Access access = accesses.get(i);
-        taken[i] = false;
+        applied[i] = false;
         toggle(i);
         count(access, 1);
-        set(access.key(), found);
+        set(access.key(), previousValue);
         if (successor[i] != NONE) {
             heads.remove(successor[i]);
         }
@@ -215,8 +216,8 @@ final class Interleavings {
     }
 
     private void set(int key, int value) {
-        toggle(taken.length + registers[key]);
-        toggle(taken.length + value);
+        toggle(applied.length + registers[key]);
+        toggle(applied.length + value);
         registers[key] = value;
     }
 

@@ -2,10 +2,10 @@ package io.schism.checkers.sequential;
 
 import static io.schism.checkers.sequential.Access.NONE;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One check of one history for sequential consistency. Not thread-safe. */
 final class SequentialCheck {
-    private static final double SHARE_OF_PARTS = 0.25;
-    private static final double SHARE_OF_EVIDENCE = 0.5;
+    private static final double SUBSET_TIME_FRACTION = 0.25;
+    private static final double EVIDENCE_TIME_FRACTION = 0.5;
     /** The step limit for searching a sub-history, which can be harder to decide than the whole history. */
     private static final long STEPS_PER_ATTEMPT = 100;
 
@@ -72,9 +72,9 @@ final class SequentialCheck {
         }
     }
 
-    private void add(int position, Model model, NullRead nullRead) {
-        Operation invocation = history.get(position);
-        int pair = history.pairOf(position);
+    private void add(int index, Model model, NullRead nullRead) {
+        Operation invocation = history.get(index);
+        int pair = history.pairOf(index);
         Operation.Type outcome =
                 pair == History.NONE ? Operation.Type.INFO : history.get(pair).type();
         if (outcome == Operation.Type.FAIL) {
@@ -82,7 +82,7 @@ final class SequentialCheck {
         }
         boolean ok = outcome == Operation.Type.OK;
         Object result = ok ? history.get(pair).value() : null;
-        Action action = model.understand(
+        Action action = model.toAction(
                 new Call(invocation.process(), invocation.f(), invocation.value(), result, ok, nullRead));
         Object key = invocation.key();
         int expects = NONE;
@@ -99,8 +99,7 @@ final class SequentialCheck {
         } else {
             throw new NotInModelException("sequential consistency is checked only for read, write and cas");
         }
-        accesses.add(
-                new Access(invocation.process(), position, ok ? pair : NONE, value(key, initial), expects, writes));
+        accesses.add(new Access(invocation.process(), index, ok ? pair : NONE, value(key, initial), expects, writes));
     }
 
     private int value(@Nullable Object key, @Nullable Object value) {
@@ -110,19 +109,19 @@ final class SequentialCheck {
     /**
      * Returns evidence of a violation, or empty if the history is sequentially consistent.
      *
-     * @throws SpentException if the budget is exhausted first
+     * @throws BudgetExceededException if the budget is exhausted first
      */
     Optional<Evidence> violation(BudgetMeter meter) {
-        return violatedPart(meter.share(SHARE_OF_PARTS))
+        return findViolatingSubset(meter.share(SUBSET_TIME_FRACTION))
                 .or(() -> consistent(accesses, meter) ? Optional.empty() : Optional.of(accesses))
-                .map(violating -> explain(shrink(violating, meter.share(SHARE_OF_EVIDENCE))));
+                .map(violating -> explain(shrink(violating, meter.share(EVIDENCE_TIME_FRACTION))));
     }
 
     /**
      * Looks for a violation in sub-histories that are cheaper to decide: the operations on values that are written only
      * once, and each key separately. A violation in a sub-history implies one in the whole history, but not vice versa.
      */
-    private Optional<List<Access>> violatedPart(BudgetMeter meter) {
+    private Optional<List<Access>> findViolatingSubset(BudgetMeter meter) {
         int[] writers = new int[values.size()];
         accesses.stream().filter(access -> access.writes() != NONE).forEach(access -> writers[access.writes()]++);
         BitSet unique = new BitSet();
@@ -137,15 +136,15 @@ final class SequentialCheck {
                 .findFirst();
     }
 
-    private boolean consistent(List<Access> some, BudgetMeter meter) {
-        return new Interleavings(some, keys.size(), values.size(), meter).exists();
+    private boolean consistent(List<Access> subset, BudgetMeter meter) {
+        return new Interleavings(subset, keys.size(), values.size(), meter).exists();
     }
 
-    private boolean quicklyRefuted(List<Access> some, BudgetMeter meter) {
+    private boolean quicklyRefuted(List<Access> subset, BudgetMeter meter) {
         try {
             meter.checkTime();
-            return !consistent(some, meter.withSteps(STEPS_PER_ATTEMPT));
-        } catch (SpentException e) {
+            return !consistent(subset, meter.withSteps(STEPS_PER_ATTEMPT));
+        } catch (BudgetExceededException e) {
             return false;
         }
     }
@@ -170,7 +169,7 @@ final class SequentialCheck {
                     }
                 }
             } while (core.size() < before);
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             // The verdict is unaffected; the counterexample is just not minimal.
         }
         return core;
@@ -185,19 +184,19 @@ final class SequentialCheck {
                 .filter(i -> !kept.get(i) && all.get(i).writes() != NONE)
                 .boxed()
                 .collect(Collectors.groupingBy(i -> all.get(i).writes(), HashMap::new, Collectors.toList()));
-        Deque<Integer> open = new ArrayDeque<>(kept.stream().boxed().toList());
-        while (!open.isEmpty()) {
-            List<Integer> needed = writers.remove(all.get(open.remove()).expects());
+        Deque<Integer> queue = new ArrayDeque<>(kept.stream().boxed().toList());
+        while (!queue.isEmpty()) {
+            List<Integer> needed = writers.remove(all.get(queue.remove()).expects());
             if (needed != null) {
                 needed.forEach(kept::set);
-                open.addAll(needed);
+                queue.addAll(needed);
             }
         }
         return kept.stream().mapToObj(all::get).toList();
     }
 
     private Evidence explain(List<Access> core) {
-        String claim = "Not sequentially consistent: no order of " + Amounts.count(core.size(), "operation")
+        String headline = "Not sequentially consistent: no order of " + Formats.count(core.size(), "operation")
                 + " preserves process order and explains the values read (initial value " + Literal.of(initial) + ")";
         List<String> processes = new ArrayList<>();
         core.stream()
@@ -207,18 +206,19 @@ final class SequentialCheck {
                         TreeMap::new,
                         Collectors.mapping(this::describe, Collectors.joining(", then "))))
                 .forEach((process, operations) -> processes.add("process " + process + ": " + operations));
-        String explanation = claim + ".\n  " + String.join("\n  ", processes)
+        String explanation = headline + ".\n  " + String.join("\n  ", processes)
                 + (core.size() > OPERATIONS_IN_EXPLANATION ? "\n  …" : "")
                 + "\nNo other operation in the history can have written a value that these operations observed.\n";
         List<Operation> operations = core.stream()
                 .flatMapToInt(access -> IntStream.of(access.invocation(), history.pairOf(access.invocation())))
-                .filter(position -> position != History.NONE)
+                .filter(index -> index != History.NONE)
                 .sorted()
                 .mapToObj(history::get)
                 .toList();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("initial", initial);
-        String summary = core.size() > OPERATIONS_IN_SUMMARY ? claim : claim + ": " + String.join("; ", processes);
+        String summary =
+                core.size() > OPERATIONS_IN_SUMMARY ? headline : headline + ": " + String.join("; ", processes);
         return new Evidence("not-sequentially-consistent", summary, explanation, operations, details, null);
     }
 

@@ -2,7 +2,7 @@ package io.schism.checkers.sequential;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
@@ -72,7 +72,7 @@ public final class SequentialConsistency implements Checker {
             return check.violation(meter)
                     .map(evidence -> CheckResult.invalid(name(), evidence.contradiction(), Map.of(), List.of(evidence)))
                     .orElseGet(() -> CheckResult.valid(name(), VALID));
-        } catch (NotInModelException | SpentException cause) {
+        } catch (NotInModelException | BudgetExceededException cause) {
             return CheckResult.unknown(name(), String.valueOf(cause.getMessage()));
         }
     }

@@ -1,7 +1,7 @@
 package io.schism.checkers.set;
 
-import io.schism.checkers.Findings;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ElementTracker {
     private final History history;
-    private final Findings findings;
+    private final ViolationCollector findings;
     private final boolean repeats;
     private final List<Element> elements = new ArrayList<>();
-    private final Map<Object, Integer> places = new HashMap<>();
-    private int[] seenIn = new int[64];
+    private final Map<Object, Integer> elementIndices = new HashMap<>();
+    private int[] lastSeenInRead = new int[64];
     private int reads;
 
     /** Creates a tracker for a set with the given initial elements. */
-    ElementTracker(History history, Set<Object> initial, boolean repeats, Findings findings) {
+    ElementTracker(History history, Set<Object> initial, boolean repeats, ViolationCollector findings) {
         this.repeats = repeats;
         this.history = history;
         this.findings = findings;
         for (Object value : initial) {
-            places.put(value, elements.size());
+            elementIndices.put(value, elements.size());
             elements.add(new Element(value, History.NONE));
         }
     }
@@ -45,30 +45,31 @@ final class ElementTracker {
         return reads > 0;
     }
 
-    void take(int position, Operation operation) {
+    void accept(int index, Operation operation) {
         if (operation.f().equals("add")) {
-            add(position, operation);
+            add(index, operation);
         }
         if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
-            read(position, operation);
+            read(index, operation);
         }
     }
 
-    private void add(int position, Operation add) {
+    private void add(int index, Operation add) {
         if (add.type() == Operation.Type.INVOKE) {
-            begin(position, add);
+            begin(index, add);
             return;
         }
         if (add.type() == Operation.Type.OK) {
-            Integer place = places.get(history.get(history.pairOf(position)).value());
-            if (place != null) {
-                elements.get(place).known(position);
+            Integer elementIndex =
+                    elementIndices.get(history.get(history.pairOf(index)).value());
+            if (elementIndex != null) {
+                elements.get(elementIndex).known(index);
             }
         }
     }
 
-    private void begin(int position, Operation add) {
-        int completion = history.pairOf(position);
+    private void begin(int index, Operation add) {
+        int completion = history.pairOf(index);
         if (completion != History.NONE && history.get(completion).type() == Operation.Type.FAIL) {
             return; // The add failed, so reading its element is unexpected.
         }
@@ -77,40 +78,40 @@ final class ElementTracker {
             findings.undecidable(add, "an add requires a non-null element");
             return;
         }
-        if (places.putIfAbsent(value, elements.size()) != null) {
+        if (elementIndices.putIfAbsent(value, elements.size()) != null) {
             if (!repeats) {
-                findings.unfit(add, "element " + Literal.of(value) + " is added twice; add each element once");
+                findings.malformed(add, "element " + Literal.of(value) + " is added twice; add each element once");
             }
             return;
         }
-        elements.add(new Element(value, position));
+        elements.add(new Element(value, index));
     }
 
-    private void read(int position, Operation read) {
+    private void read(int index, Operation read) {
         if (read.value() != null && !(read.value() instanceof List<?>)) {
-            findings.unfit(read, "a set read must return a list of elements");
+            findings.malformed(read, "a set read must return a list of elements");
             return;
         }
         List<?> list = read.value() instanceof List<?> elements ? elements : List.of();
         reads++;
-        if (seenIn.length < elements.size()) {
-            seenIn = Arrays.copyOf(seenIn, elements.size() * 2);
+        if (lastSeenInRead.length < elements.size()) {
+            lastSeenInRead = Arrays.copyOf(lastSeenInRead, elements.size() * 2);
         }
-        int invocation = history.pairOf(position);
+        int invocation = history.pairOf(index);
         for (Object value : list) {
-            Integer place = places.get(value);
-            if (place == null) {
+            Integer elementIndex = elementIndices.get(value);
+            if (elementIndex == null) {
                 unexpected(value, invocation, read);
-            } else if (seenIn[place] == reads) {
+            } else if (lastSeenInRead[elementIndex] == reads) {
                 duplicated(value, invocation, read);
             } else {
-                seenIn[place] = reads;
-                elements.get(place).present(position);
+                lastSeenInRead[elementIndex] = reads;
+                elements.get(elementIndex).present(index);
             }
         }
-        for (int place = 0; place < elements.size(); place++) {
-            if (seenIn[place] != reads) {
-                elements.get(place).absent(invocation, position);
+        for (int elementIndex = 0; elementIndex < elements.size(); elementIndex++) {
+            if (lastSeenInRead[elementIndex] != reads) {
+                elements.get(elementIndex).absent(invocation, index);
             }
         }
     }
@@ -145,7 +146,7 @@ final class ElementTracker {
         /** The completion of the last-invoked read that missed the element. */
         int lastAbsent = History.NONE;
         /** The invocation of the {@link #lastAbsent} read. */
-        int lastAbsentBegan = History.NONE;
+        int lastAbsentInvocation = History.NONE;
 
         Element(Object value, int added) {
             this.value = value;
@@ -157,9 +158,9 @@ final class ElementTracker {
             return added == History.NONE;
         }
 
-        void known(int position) {
+        void known(int index) {
             if (known == History.NONE && !initial()) {
-                known = position;
+                known = index;
             }
         }
 
@@ -169,19 +170,19 @@ final class ElementTracker {
         }
 
         void absent(int invocation, int completion) {
-            if (invocation > lastAbsentBegan) {
-                lastAbsentBegan = invocation;
+            if (invocation > lastAbsentInvocation) {
+                lastAbsentInvocation = invocation;
                 lastAbsent = completion;
             }
         }
 
         /** Returns whether a read missed the element although it was invoked after the element was known. */
         boolean missed() {
-            return (initial() || known != History.NONE) && lastAbsentBegan > known;
+            return (initial() || known != History.NONE) && lastAbsentInvocation > known;
         }
 
         boolean lost() {
-            return missed() && lastAbsentBegan > lastPresent;
+            return missed() && lastAbsentInvocation > lastPresent;
         }
 
         boolean stable() {

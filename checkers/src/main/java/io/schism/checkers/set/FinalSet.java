@@ -2,12 +2,12 @@ package io.schism.checkers.set;
 
 import static java.util.Objects.requireNonNull;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -58,21 +58,21 @@ public final class FinalSet implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         Map<@Nullable Object, Integer> lastReads = new HashMap<>();
-        Findings findings = new Findings(NAME, budget);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
-            findings.foreign(history, i, OPERATIONS);
+            findings.unsupported(history, i, OPERATIONS);
             if (operation.ofClient() && operation.f().equals("read") && operation.type() == Operation.Type.OK) {
                 lastReads.put(operation.key(), i);
             }
         }
-        lastReads.values().removeIf(position -> {
-            Operation read = history.get(position);
-            boolean fits = read.value() == null || read.value() instanceof List<?>;
-            if (!fits) {
-                findings.unfit(read, "a set read must return a list of elements");
+        lastReads.values().removeIf(index -> {
+            Operation read = history.get(index);
+            boolean wellFormed = read.value() == null || read.value() instanceof List<?>;
+            if (!wellFormed) {
+                findings.malformed(read, "a set read must return a list of elements");
             }
-            return !fits;
+            return !wellFormed;
         });
         Tally tally = new Tally(history, lastReads, initial, findings);
         for (int i = 0; i < history.size(); i++) {
@@ -89,7 +89,7 @@ public final class FinalSet implements Checker {
                 lastReads.isEmpty()
                         ? "no read of the set succeeded"
                         : tally.acknowledged == 0 ? "no acknowledged add precedes a successful read of its set" : null,
-                Amounts.count(tally.acknowledged, "acknowledged add")
+                Formats.count(tally.acknowledged, "acknowledged add")
                         + "; no lost, duplicate or unexpected element in the final read");
     }
 
@@ -98,30 +98,34 @@ public final class FinalSet implements Checker {
         private final History history;
         private final Map<@Nullable Object, Integer> lastReads;
         private final Set<Object> initial;
-        private final Findings findings;
+        private final ViolationCollector findings;
         private final Map<@Nullable Object, Set<Object>> read = new HashMap<>();
-        private final Map<@Nullable Object, Set<Object>> explained = new HashMap<>();
+        private final Map<@Nullable Object, Set<Object>> allowed = new HashMap<>();
         private long attempted;
         private long acknowledged;
         private long recovered;
-        private long unjudged;
+        private long unchecked;
 
-        Tally(History history, Map<@Nullable Object, Integer> lastReads, Set<Object> initial, Findings findings) {
+        Tally(
+                History history,
+                Map<@Nullable Object, Integer> lastReads,
+                Set<Object> initial,
+                ViolationCollector findings) {
             this.history = history;
             this.lastReads = lastReads;
             this.initial = initial;
             this.findings = findings;
-            lastReads.forEach((key, position) -> read.put(key, new HashSet<>(elements(position))));
+            lastReads.forEach((key, index) -> read.put(key, new HashSet<>(elements(index))));
         }
 
-        private List<?> elements(int position) {
-            return history.get(position).value() instanceof List<?> list ? list : List.of();
+        private List<?> elements(int index) {
+            return history.get(index).value() instanceof List<?> list ? list : List.of();
         }
 
         /** Reports initial elements that are missing from the final read. */
         void initial() {
             read.forEach((key, elements) -> {
-                explained.computeIfAbsent(key, any -> new HashSet<>()).addAll(initial);
+                allowed.computeIfAbsent(key, any -> new HashSet<>()).addAll(initial);
                 for (Object element : initial) {
                     if (!elements.contains(element)) {
                         findings.add(
@@ -135,25 +139,24 @@ public final class FinalSet implements Checker {
             });
         }
 
-        void add(int position, Operation add) {
+        void add(int index, Operation add) {
             attempted++;
             Object element = add.value();
             if (element == null) {
                 findings.undecidable(add, "an add requires a non-null element");
                 return;
             }
-            Operation completion =
-                    history.pairOf(position) == History.NONE ? null : history.get(history.pairOf(position));
+            Operation completion = history.pairOf(index) == History.NONE ? null : history.get(history.pairOf(index));
             Integer lastRead = lastReads.get(add.key());
-            if (lastRead == null || position > lastRead) {
-                unjudged++;
+            if (lastRead == null || index > lastRead) {
+                unchecked++;
                 return;
             }
             boolean present = read.getOrDefault(add.key(), Set.of()).contains(element);
             if (completion != null && completion.type() == Operation.Type.FAIL) {
                 return;
             }
-            explained.computeIfAbsent(add.key(), key -> new HashSet<>()).add(element);
+            allowed.computeIfAbsent(add.key(), key -> new HashSet<>()).add(element);
             if (completion == null || completion.type() != Operation.Type.OK) {
                 recovered += present ? 1 : 0;
                 return;
@@ -162,8 +165,8 @@ public final class FinalSet implements Checker {
             if (present) {
                 return;
             }
-            if (history.pairOf(position) > history.pairOf(lastRead)) {
-                unjudged++;
+            if (history.pairOf(index) > history.pairOf(lastRead)) {
+                unchecked++;
                 return;
             }
             findings.add(
@@ -175,15 +178,15 @@ public final class FinalSet implements Checker {
         }
 
         void duplicated() {
-            lastReads.forEach((key, position) -> {
+            lastReads.forEach((key, index) -> {
                 Set<Object> seen = new HashSet<>();
-                for (Object element : elements(position)) {
+                for (Object element : elements(index)) {
                     if (!seen.add(element)) {
                         findings.add(
                                 "duplicated",
-                                "Duplicate element: " + finalRead(position) + " returned " + Literal.of(element)
+                                "Duplicate element: " + finalRead(index) + " returned " + Literal.of(element)
                                         + " more than once",
-                                List.of(reads(position, element)),
+                                List.of(reads(index, element)),
                                 details(element));
                     }
                 }
@@ -192,28 +195,27 @@ public final class FinalSet implements Checker {
 
         void unexpected() {
             read.forEach((key, elements) -> {
-                int position = requireNonNull(lastReads.get(key));
+                int index = requireNonNull(lastReads.get(key));
                 for (Object element : elements) {
-                    if (element == null
-                            || !explained.getOrDefault(key, Set.of()).contains(element)) {
+                    if (element == null || !allowed.getOrDefault(key, Set.of()).contains(element)) {
                         findings.add(
                                 "unexpected",
-                                "Unexpected element: " + finalRead(position) + " returned " + Literal.of(element)
+                                "Unexpected element: " + finalRead(index) + " returned " + Literal.of(element)
                                         + ", which no client had tried to add, or whose add failed",
-                                List.of(reads(position, element)),
+                                List.of(reads(index, element)),
                                 details(element));
                     }
                 }
             });
         }
 
-        private String finalRead(int position) {
-            return "final " + OperationLabel.of(history.get(position));
+        private String finalRead(int index) {
+            return "final " + OperationLabel.of(history.get(index));
         }
 
-        private Operation[] reads(int position, @Nullable Object element) {
-            Operation completion = history.get(position);
-            return new Operation[] {history.get(history.pairOf(position)), ShortRead.of(completion, element)};
+        private Operation[] reads(int index, @Nullable Object element) {
+            Operation completion = history.get(index);
+            return new Operation[] {history.get(history.pairOf(index)), ShortRead.of(completion, element)};
         }
 
         private static Map<String, @Nullable Object> details(@Nullable Object element) {
@@ -228,7 +230,7 @@ public final class FinalSet implements Checker {
             details.put("duplicated", findings.count("duplicated"));
             details.put("unexpected", findings.count("unexpected"));
             details.put("recovered", recovered);
-            details.put("unchecked", unjudged);
+            details.put("unchecked", unchecked);
             return details;
         }
     }

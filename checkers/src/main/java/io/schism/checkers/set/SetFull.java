@@ -1,11 +1,11 @@
 package io.schism.checkers.set;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -86,30 +86,30 @@ public final class SetFull implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME, budget);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Map<@Nullable Object, ElementTracker> trackers = new LinkedHashMap<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
-            findings.foreign(history, i, OPERATIONS);
+            findings.unsupported(history, i, OPERATIONS);
             if (operation.ofClient()) {
                 trackers.computeIfAbsent(
                                 operation.key(), key -> new ElementTracker(history, initial, repeats, findings))
-                        .take(i, operation);
+                        .accept(i, operation);
             }
         }
         Outcomes outcomes = new Outcomes(history, findings, linearizable);
-        trackers.values().forEach(tracker -> tracker.elements().forEach(outcomes::judge));
+        trackers.values().forEach(tracker -> tracker.elements().forEach(outcomes::classify));
         boolean anyRead = trackers.values().stream().anyMatch(ElementTracker::anyRead);
-        String nothing = !anyRead
+        String unknownReason = !anyRead
                 ? "no read of the set succeeded"
                 : outcomes.stable() == 0 ? "no read returned an added element" : null;
         return findings.result(
                 outcomes.details(),
-                nothing,
-                Amounts.count(outcomes.stable(), "stable element") + ", none lost"
+                unknownReason,
+                Formats.count(outcomes.stable(), "stable element") + ", none lost"
                         + (outcomes.stale() == 0
                                 ? ""
-                                : "; stale reads missed " + Amounts.count(outcomes.stale(), "element")));
+                                : "; stale reads missed " + Formats.count(outcomes.stale(), "element")));
     }
 
     /** Classifies elements as stable, stale, lost or never read, and collects their latencies. Not thread-safe. */
@@ -117,7 +117,7 @@ public final class SetFull implements Checker {
         private static final double NANOS = 1e6;
 
         private final History history;
-        private final Findings findings;
+        private final ViolationCollector findings;
         private final boolean linearizable;
         private final List<Double> stableLatencies = new ArrayList<>();
         private final List<Double> lostLatencies = new ArrayList<>();
@@ -126,7 +126,7 @@ public final class SetFull implements Checker {
         private long stale;
         private long neverRead;
 
-        Outcomes(History history, Findings findings, boolean linearizable) {
+        Outcomes(History history, ViolationCollector findings, boolean linearizable) {
             this.history = history;
             this.findings = findings;
             this.linearizable = linearizable;
@@ -140,7 +140,7 @@ public final class SetFull implements Checker {
             return stale;
         }
 
-        void judge(Element element) {
+        void classify(Element element) {
             attempted++;
             if (element.lost()) {
                 lost(element);
@@ -151,7 +151,7 @@ public final class SetFull implements Checker {
                 return;
             }
             stable++;
-            stableLatencies.add(element.missed() ? latency(element.known, element.lastAbsentBegan) : 0.0);
+            stableLatencies.add(element.missed() ? latency(element.known, element.lastAbsentInvocation) : 0.0);
             if (element.missed()) {
                 stale++;
                 if (linearizable) {
@@ -172,7 +172,7 @@ public final class SetFull implements Checker {
         }
 
         private void stale(Element element) {
-            double latency = latency(element.known, element.lastAbsentBegan);
+            double latency = latency(element.known, element.lastAbsentInvocation);
             findings.add(
                     "stale",
                     "Stale read: " + describeMiss(element) + "; a concurrent or later read returned it",
@@ -204,17 +204,17 @@ public final class SetFull implements Checker {
 
         private List<Operation> evidence(Element element) {
             return IntStream.of(element.added, element.known, element.lastPresent, element.lastAbsent)
-                    .filter(position -> position != History.NONE)
-                    .flatMap(position -> IntStream.of(position, history.pairOf(position)))
-                    .filter(position -> position != History.NONE)
+                    .filter(index -> index != History.NONE)
+                    .flatMap(index -> IntStream.of(index, history.pairOf(index)))
+                    .filter(index -> index != History.NONE)
                     .sorted()
                     .distinct()
-                    .mapToObj(position -> shown(element, position))
+                    .mapToObj(index -> abbreviated(element, index))
                     .toList();
         }
 
-        private Operation shown(Element element, int position) {
-            Operation operation = history.get(position);
+        private Operation abbreviated(Element element, int index) {
+            Operation operation = history.get(index);
             return operation.f().equals("read") ? ShortRead.of(operation, element.value) : operation;
         }
 
@@ -242,8 +242,8 @@ public final class SetFull implements Checker {
             Map<String, @Nullable Object> distribution = new LinkedHashMap<>();
             Collections.sort(latencies);
             for (double quantile : latencies.isEmpty() ? new double[0] : QUANTILES) {
-                int place = Math.min(latencies.size() - 1, (int) (latencies.size() * quantile));
-                distribution.put(String.valueOf(quantile), latencies.get(place));
+                int rank = Math.min(latencies.size() - 1, (int) (latencies.size() * quantile));
+                distribution.put(String.valueOf(quantile), latencies.get(rank));
             }
             return distribution;
         }

@@ -13,22 +13,22 @@ import org.jspecify.annotations.Nullable;
  * be mistaken for the whole set.
  */
 public final class ShortRead {
-    private static final int LONGEST = 8;
+    private static final int MAX_LENGTH = 8;
 
     private ShortRead() {}
 
     /** Returns the abbreviated read, or the read itself if its list is short. */
     public static Operation of(Operation read, @Nullable Object element) {
-        if (!(read.value() instanceof List<?> list) || list.size() <= LONGEST) {
+        if (!(read.value() instanceof List<?> list) || list.size() <= MAX_LENGTH) {
             return read;
         }
         long times = Collections.frequency(list, element);
-        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
-        shown.put("elements", (long) list.size());
-        shown.put(times == 0 ? "without" : "with", element);
+        Map<String, @Nullable Object> summary = new LinkedHashMap<>();
+        summary.put("elements", (long) list.size());
+        summary.put(times == 0 ? "without" : "with", element);
         if (times > 1) {
-            shown.put("times", times);
+            summary.put("times", times);
         }
-        return read.withKeyAndValue(read.key(), Collections.unmodifiableMap(shown));
+        return read.withKeyAndValue(read.key(), Collections.unmodifiableMap(summary));
     }
 }

@@ -1,9 +1,9 @@
 package io.schism.checkers.stats;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -33,11 +33,11 @@ public final class Statistics implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         Map<String, Counts> byF = new TreeMap<>();
-        long invoked = 0;
+        long invocations = 0;
         long begin = Long.MAX_VALUE;
         long end = 0;
-        for (int position = 0; position < history.size(); position++) {
-            Operation operation = history.get(position);
+        for (int index = 0; index < history.size(); index++) {
+            Operation operation = history.get(index);
             if (!operation.ofClient()) {
                 continue;
             }
@@ -46,41 +46,46 @@ public final class Statistics implements Checker {
             if (operation.type() != Operation.Type.INVOKE) {
                 continue;
             }
-            invoked++;
+            invocations++;
             boolean bookkeeping = OperationKind.of(operation) == OperationKind.BOOKKEEPING;
             Counts counts = byF.computeIfAbsent(operation.f(), f -> new Counts(bookkeeping));
-            int completion = history.pairOf(position);
+            int completion = history.pairOf(index);
             if (completion == History.NONE) {
                 counts.neverCompleted();
             } else {
                 counts.completed(operation, history.get(completion));
             }
         }
-        if (invoked == 0) {
+        if (invocations == 0) {
             return CheckResult.unknown(NAME, "no operation was invoked, so nothing was tested");
         }
         double seconds = Math.max(0, end - begin) / 1e9;
-        return result(byF, invoked, seconds, UnexpectedErrors.in(history));
+        return result(byF, invocations, seconds, UnexpectedErrors.in(history));
     }
 
-    private static CheckResult result(Map<String, Counts> byF, long invoked, double seconds, UnexpectedErrors errors) {
+    private static CheckResult result(
+            Map<String, Counts> byF, long invocations, double seconds, UnexpectedErrors errors) {
         Counts all = new Counts(false);
         byF.values().stream().filter(counts -> !counts.bookkeeping).forEach(all::add);
-        long operations = all.ok() + all.fail() + all.unknown();
+        long operations = all.ok() + all.fail() + all.indeterminate();
         Map<String, @Nullable Object> kinds = new LinkedHashMap<>();
         byF.forEach((f, counts) -> kinds.put(f, counts.details()));
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("operations", operations);
-        details.put("bookkeeping", invoked - operations);
+        details.put("bookkeeping", invocations - operations);
         details.put("seconds", seconds);
         details.put("okPerSecond", seconds > 0 ? Math.round(all.ok() / seconds * 10) / 10.0 : null);
         details.put("all", all.details());
         details.put("byF", kinds);
         details.put("unexpectedErrors", errors.details());
-        String counted = Amounts.count(operations, "operation") + ": "
+        String summary = Formats.count(operations, "operation") + ": "
                 + String.format(
-                        Locale.ROOT, "%,d ok, %,d failed, %,d indeterminate", all.ok(), all.fail(), all.unknown());
-        return CheckResult.of(NAME, Verdict.VALID, counted, details);
+                        Locale.ROOT,
+                        "%,d ok, %,d failed, %,d indeterminate",
+                        all.ok(),
+                        all.fail(),
+                        all.indeterminate());
+        return CheckResult.of(NAME, Verdict.VALID, summary, details);
     }
 
     /** The outcomes of one kind of operation. Not thread-safe. */
@@ -125,7 +130,7 @@ public final class Statistics implements Checker {
         /**
          * Returns the number of indeterminate operations: those that completed with {@code info} or never completed.
          */
-        long unknown() {
+        long indeterminate() {
             return info + open;
         }
 

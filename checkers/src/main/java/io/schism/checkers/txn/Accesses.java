@@ -35,7 +35,7 @@ final class Accesses {
         keys = table.codes().keyCount();
         firstWrite = new int[transactions + 1];
         firstRead = new int[transactions + 1];
-        versions.begin(transactions);
+        versions.reset(transactions);
         for (int k = 0; k < keys; k++) {
             key.add(k);
             writer.add(NONE);
@@ -69,7 +69,7 @@ final class Accesses {
             firstRead[t + 1] = returned.size();
             meter.work(4);
         }
-        meter.occupy(transactions * 8L + key.size() * 64L + returned.size() * 16L);
+        meter.allocate(transactions * 8L + key.size() * 64L + returned.size() * 16L);
     }
 
     private static long id(int tableNumber, int key) {

@@ -1,12 +1,12 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ final class Anomalies {
     static final String TIMEOUT = "cycle-search-timeout";
 
     /** The number of occurrences per anomaly that get evidence. */
-    private static final int SHOWN = 3;
+    private static final int MAX_EVIDENCE = 3;
     /** The maximum number of edges to follow when searching one component for one class of cycles. */
     private static final long SEARCH_STEPS = 50_000_000;
 
@@ -38,7 +38,7 @@ final class Anomalies {
     private final String checker;
     private final IsolationOptions options;
     private final Map<String, Integer> counts = new TreeMap<>();
-    private final Map<String, List<Supplier<Evidence>>> shown = new LinkedHashMap<>();
+    private final Map<String, List<Supplier<Evidence>>> evidenceByAnomaly = new LinkedHashMap<>();
     private final List<String> violatedModels = new ArrayList<>();
 
     Anomalies(String checker, IsolationOptions options) {
@@ -49,8 +49,10 @@ final class Anomalies {
     /** Counts an occurrence. The supplier is called only if its evidence is reported. */
     void add(String anomaly, Supplier<Evidence> evidence) {
         int count = counts.merge(anomaly, 1, Integer::sum);
-        if (count <= SHOWN) {
-            shown.computeIfAbsent(anomaly, name -> new ArrayList<>()).add(evidence);
+        if (count <= MAX_EVIDENCE) {
+            evidenceByAnomaly
+                    .computeIfAbsent(anomaly, name -> new ArrayList<>())
+                    .add(evidence);
         }
     }
 
@@ -62,15 +64,15 @@ final class Anomalies {
      * @param edges receives the dependencies
      * @param explainer explains each dependency
      * @param search looks for a version order if the known dependencies show no violation
-     * @param figures supplies additional entries for the details, after the check
+     * @param extraDetails supplies additional entries for the details, after the check
      */
-    CheckResult judge(
-            Transcript transcript,
+    CheckResult check(
+            TransactionFormatter transcript,
             Runnable inference,
             DependencyGraph.Builder edges,
             Explainer explainer,
             VersionOrderSearch search,
-            Supplier<Map<String, @Nullable Object>> figures,
+            Supplier<Map<String, @Nullable Object>> extraDetails,
             BudgetMeter meter) {
         TransactionTable transactions = transcript.transactions();
         CycleFinder cycles;
@@ -78,8 +80,8 @@ final class Anomalies {
             inference.run();
             cycles = new CycleFinder(edges.graph(), transactions, options.order(), meter);
             cycles.run(SEARCH_STEPS);
-        } catch (UnusableHistoryException | SpentException cause) {
-            return cutShort(transactions, String.valueOf(cause.getMessage()));
+        } catch (UnusableHistoryException | BudgetExceededException cause) {
+            return stoppedEarly(transactions, String.valueOf(cause.getMessage()));
         }
         AnomalyEvidence evidence = new AnomalyEvidence(transcript);
         for (DependencyCycle cycle : cycles.cycles()) {
@@ -105,25 +107,25 @@ final class Anomalies {
                     present.add(VersionOrderSearch.ANOMALY);
                     violatedModels.addAll(refutation.models());
                 });
-            } catch (SpentException cause) {
+            } catch (BudgetExceededException cause) {
                 return CheckResult.unknown(checker, "no version order was found or ruled out: " + cause.getMessage());
             }
         }
-        return result(transactions, present, cycles.components(), cycles.largest(), figures.get(), "");
+        return result(transactions, present, cycles.components(), cycles.largest(), extraDetails.get(), "");
     }
 
-    private CheckResult cutShort(TransactionTable transactions, String why) {
+    private CheckResult stoppedEarly(TransactionTable transactions, String cause) {
         Set<String> present = new TreeSet<>(counts.keySet());
         if (present.stream().noneMatch(options.forbidden()::contains)) {
-            return CheckResult.unknown(checker, why);
+            return CheckResult.unknown(checker, cause);
         }
         return result(
                 transactions,
                 present,
                 0,
                 0,
-                Map.of("incompleteReason", why),
-                " (the check stopped early: " + why + ")");
+                Map.of("incompleteReason", cause),
+                " (the check stopped early: " + cause + ")");
     }
 
     private CheckResult result(
@@ -131,18 +133,18 @@ final class Anomalies {
             Set<String> present,
             int components,
             int largest,
-            Map<String, @Nullable Object> figures,
-            String remark) {
+            Map<String, @Nullable Object> extraDetails,
+            String suffix) {
         Set<String> forbidden = options.forbidden();
         forbidden.add(VersionOrderSearch.ANOMALY);
-        List<String> broken = present.stream().filter(forbidden::contains).toList();
+        List<String> violations = present.stream().filter(forbidden::contains).toList();
         List<String> reported = present.stream()
                 .filter(anomaly -> forbidden.contains(anomaly) || UNDECIDED.contains(anomaly))
                 .toList();
         Lattice.Boundary boundary = reported.isEmpty()
                 ? new Lattice.Boundary(List.of(), List.of())
                 : Lattice.boundary(present, violatedModels);
-        Verdict verdict = verdict(broken, reported);
+        Verdict verdict = verdict(violations, reported);
 
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("anomalies", reported);
@@ -155,19 +157,19 @@ final class Anomalies {
         details.put("transactions", transactions.count());
         details.put("components", components);
         details.put("largestComponent", largest);
-        details.putAll(figures);
-        List<Evidence> evidence = broken.stream()
-                .flatMap(anomaly -> shown.getOrDefault(anomaly, List.of()).stream())
+        details.putAll(extraDetails);
+        List<Evidence> evidence = violations.stream()
+                .flatMap(anomaly -> evidenceByAnomaly.getOrDefault(anomaly, List.of()).stream())
                 .map(Supplier::get)
                 .toList();
         // Anomaly names alone are hard to interpret, so append the first example.
         String first = evidence.isEmpty() ? "" : ": " + evidence.get(0).contradiction();
-        String reason = reason(verdict, broken, reported, boundary) + first + remark;
+        String reason = reason(verdict, violations, reported, boundary) + first + suffix;
         return new CheckResult(checker, verdict, reason, details, evidence, List.of());
     }
 
-    private static Verdict verdict(List<String> broken, List<String> reported) {
-        if (!broken.isEmpty()) {
+    private static Verdict verdict(List<String> violations, List<String> reported) {
+        if (!violations.isEmpty()) {
             return Verdict.INVALID;
         }
         return reported.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
@@ -184,7 +186,7 @@ final class Anomalies {
     }
 
     private static String reason(
-            Verdict verdict, List<String> broken, List<String> reported, Lattice.Boundary boundary) {
+            Verdict verdict, List<String> violations, List<String> reported, Lattice.Boundary boundary) {
         return switch (verdict) {
             case VALID -> "no forbidden anomaly was found";
             case UNKNOWN ->
@@ -193,7 +195,7 @@ final class Anomalies {
                                 + " a longer history with reads is needed"
                         : "the cycle search exceeded its step limit; check a shorter history";
             case INVALID ->
-                String.join(", ", broken)
+                String.join(", ", violations)
                         + (boundary.not().isEmpty() ? "" : " (violates " + String.join(", ", boundary.not()) + ")");
         };
     }

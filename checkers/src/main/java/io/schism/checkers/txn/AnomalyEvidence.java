@@ -17,46 +17,46 @@ import org.jspecify.annotations.Nullable;
 /** Builds the evidence for an anomaly: an explanation, the operations that reproduce it, and a diagram. */
 final class AnomalyEvidence {
     /** The maximum number of transactions to list. The middle of a longer cycle is omitted. */
-    private static final int MOST_TOLD = 24;
+    private static final int MAX_LISTED = 24;
 
-    private final Transcript transcript;
+    private final TransactionFormatter transcript;
 
-    AnomalyEvidence(Transcript transcript) {
+    AnomalyEvidence(TransactionFormatter transcript) {
         this.transcript = transcript;
     }
 
     /**
      * Builds the evidence for a non-cycle anomaly.
      *
-     * @param sentence describes the violation, naming the transactions T1, T2, … in the given order
+     * @param message describes the violation, naming the transactions T1, T2, … in the given order
      * @param arrows the edges to draw
-     * @param some the transactions involved
+     * @param ids the transactions involved
      */
-    Evidence plain(
+    Evidence nonCycle(
             String anomaly,
-            String sentence,
+            String message,
             Map<String, @Nullable Object> details,
             List<CycleDrawing.Arrow> arrows,
-            int... some) {
-        String explanation = let(some) + "Then:\n  " + sentence + "\n";
+            int... ids) {
+        String explanation = definitions(ids) + "Then:\n  " + message + "\n";
         return new Evidence(
                 anomaly,
-                sentence,
+                message,
                 explanation,
-                transcript.operations(some),
+                transcript.operations(ids),
                 details,
-                CycleDrawing.of(anomaly, boxes(some), arrows));
+                CycleDrawing.of(anomaly, boxes(ids), arrows));
     }
 
     /** Builds the evidence for a cycle, including the transactions that establish the version order. */
     Evidence cycle(DependencyCycle cycle, Explainer explainer) {
-        int[] round = cycle.transactions();
+        int[] members = cycle.transactions();
         List<String> clauses = new ArrayList<>();
         List<String> facts = new ArrayList<>();
         List<CycleDrawing.Arrow> arrows = new ArrayList<>();
         List<String> kinds = new ArrayList<>();
         IntStream.Builder involved = IntStream.builder();
-        for (int transaction : round) {
+        for (int transaction : members) {
             involved.add(transaction);
         }
         int size = cycle.steps().size();
@@ -64,21 +64,21 @@ final class AnomalyEvidence {
             Edge step = cycle.steps().get(i);
             String from = "T" + (i + 1);
             String to = "T" + ((i + 1) % size + 1);
-            String fact = explainer.because(step, from, to);
+            String fact = explainer.explain(step, from, to);
             facts.add(fact);
             clauses.add(from + " came before " + to + ", because " + fact);
-            arrows.add(new CycleDrawing.Arrow(i, (i + 1) % size, step.why(), explainer.about(step)));
-            kinds.add(step.why().name().toLowerCase(Locale.ROOT));
+            arrows.add(new CycleDrawing.Arrow(i, (i + 1) % size, step.type(), explainer.label(step)));
+            kinds.add(step.type().name().toLowerCase(Locale.ROOT));
             for (int witness : explainer.witnesses(step)) {
                 involved.add(witness);
             }
         }
-        StringBuilder explanation = new StringBuilder(let(round)).append("Then:\n");
+        StringBuilder explanation = new StringBuilder(definitions(members)).append("Then:\n");
         for (int i = 0; i < size; i++) {
-            if (told(i, size)) {
+            if (isListed(i, size)) {
                 explanation.append(i == size - 1 ? "  However, " : "  ").append(clauses.get(i));
                 explanation.append(i == size - 1 ? ". This closes the cycle.\n" : ".\n");
-            } else if (told(i - 1, size)) {
+            } else if (isListed(i - 1, size)) {
                 explanation.append("  … (steps omitted) …\n");
             }
         }
@@ -90,64 +90,64 @@ final class AnomalyEvidence {
             }
         }
         int[] all =
-                IntStream.concat(IntStream.of(round), IntStream.of(witnesses)).toArray();
+                IntStream.concat(IntStream.of(members), IntStream.of(witnesses)).toArray();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("steps", kinds);
-        details.put("transactions", transcript.invocations(round));
-        details.put("failing", transcript.end(round));
+        details.put("transactions", transcript.invocations(members));
+        details.put("failing", transcript.end(members));
         return new Evidence(
                 cycle.anomaly(),
-                contradiction(facts),
+                summarize(facts),
                 explanation.toString(),
                 transcript.operations(all),
                 details,
-                CycleDrawing.of(cycle.anomaly(), boxes(round), arrows));
+                CycleDrawing.of(cycle.anomaly(), boxes(members), arrows));
     }
 
     /** Summarizes a cycle in one line, with at most three of its dependencies. */
-    private static String contradiction(List<String> facts) {
+    private static String summarize(List<String> facts) {
         int size = facts.size();
         return size > 3
                 ? String.join("; ", facts.subList(0, 3)) + "; and so on, in a cycle of " + size + " transactions"
                 : String.join("; ", facts.subList(0, size - 1)) + "; yet " + facts.get(size - 1);
     }
 
-    private static boolean told(int place, int size) {
-        return size <= MOST_TOLD || place < MOST_TOLD - 1 || place == size - 1;
+    private static boolean isListed(int index, int size) {
+        return size <= MAX_LISTED || index < MAX_LISTED - 1 || index == size - 1;
     }
 
-    private String let(int... some) {
+    private String definitions(int... ids) {
         StringBuilder text = new StringBuilder("Let:\n");
-        for (int i = 0; i < some.length; i++) {
-            if (!told(i, some.length)) {
-                text.append(told(i - 1, some.length) ? "  …\n" : "");
+        for (int i = 0; i < ids.length; i++) {
+            if (!isListed(i, ids.length)) {
+                text.append(isListed(i - 1, ids.length) ? "  …\n" : "");
                 continue;
             }
             text.append("  T")
                     .append(i + 1)
                     .append(" = ")
-                    .append(transcript.describe(some[i]))
+                    .append(transcript.describe(ids[i]))
                     .append('\n');
         }
         return text.toString();
     }
 
-    private List<CycleDrawing.Box> boxes(int... some) {
+    private List<CycleDrawing.Box> boxes(int... ids) {
         List<CycleDrawing.Box> boxes = new ArrayList<>();
-        for (int i = 0; i < some.length; i++) {
+        for (int i = 0; i < ids.length; i++) {
             boxes.add(new CycleDrawing.Box(
-                    "T" + (i + 1), transcript.where(some[i]), transcript.microOperations(some[i])));
+                    "T" + (i + 1), transcript.identify(ids[i]), transcript.microOperations(ids[i])));
         }
         return boxes;
     }
 
     /** Formats the transactions of a {@link TransactionTable} for evidence. */
-    static final class Transcript {
-        private static final int LONGEST_LIST = 12;
+    static final class TransactionFormatter {
+        private static final int MAX_LIST_LENGTH = 12;
 
         private final TransactionTable transactions;
 
-        Transcript(TransactionTable transactions) {
+        TransactionFormatter(TransactionTable transactions) {
             this.transactions = transactions;
         }
 
@@ -172,7 +172,7 @@ final class AnomalyEvidence {
         }
 
         /** Identifies a transaction by process and history indices: {@code process 3 on n1, operations 10 and 14}. */
-        String where(int transaction) {
+        String identify(int transaction) {
             History history = transactions.history();
             int completion = transactions.completion()[transaction];
             Operation invocation = history.get(transactions.invocation()[transaction]);
@@ -189,8 +189,8 @@ final class AnomalyEvidence {
         }
 
         /** Returns the history indices of the transactions' invocations. */
-        List<Long> invocations(int... some) {
-            return IntStream.of(some)
+        List<Long> invocations(int... ids) {
+            return IntStream.of(ids)
                     .mapToObj(transaction -> transactions
                             .history()
                             .get(transactions.invocation()[transaction])
@@ -199,11 +199,11 @@ final class AnomalyEvidence {
         }
 
         /** Returns the highest history index among the operations of these transactions. */
-        long end(int... some) {
-            return IntStream.of(some)
+        long end(int... ids) {
+            return IntStream.of(ids)
                     .map(transaction -> Math.max(
                             transactions.invocation()[transaction], transactions.completion()[transaction]))
-                    .mapToLong(position -> transactions.history().get(position).index())
+                    .mapToLong(index -> transactions.history().get(index).index())
                     .max()
                     .orElse(-1);
         }
@@ -220,7 +220,7 @@ final class AnomalyEvidence {
 
         /** Describes a transaction in one line. */
         String describe(int transaction) {
-            return where(transaction) + ": " + String.join(", ", microOperations(transaction));
+            return identify(transaction) + ": " + String.join(", ", microOperations(transaction));
         }
 
         /** Formats a value, omitting the middle of a long list. */
@@ -229,8 +229,8 @@ final class AnomalyEvidence {
                 return Literal.of(value);
             }
             StringBuilder text = new StringBuilder("[");
-            int half = LONGEST_LIST / 2;
-            boolean elide = list.size() > LONGEST_LIST;
+            int half = MAX_LIST_LENGTH / 2;
+            boolean elide = list.size() > MAX_LIST_LENGTH;
             for (int i = 0; i < list.size(); i++) {
                 if (elide && i == half) {
                     text.append(" …");
@@ -242,15 +242,15 @@ final class AnomalyEvidence {
         }
 
         /** Returns the invocations and completions of these transactions, in history order. */
-        List<Operation> operations(int... some) {
-            TreeSet<Integer> positions = new TreeSet<>();
-            for (int transaction : some) {
-                positions.add(transactions.invocation()[transaction]);
+        List<Operation> operations(int... ids) {
+            TreeSet<Integer> indices = new TreeSet<>();
+            for (int transaction : ids) {
+                indices.add(transactions.invocation()[transaction]);
                 if (transactions.completion()[transaction] != History.NONE) {
-                    positions.add(transactions.completion()[transaction]);
+                    indices.add(transactions.completion()[transaction]);
                 }
             }
-            return positions.stream().map(transactions.history()::get).toList();
+            return indices.stream().map(transactions.history()::get).toList();
         }
 
         TransactionTable transactions() {
@@ -261,10 +261,10 @@ final class AnomalyEvidence {
     /** Explains the edges of a dependency cycle. */
     interface Explainer {
         /** Returns the reason why {@code from} precedes {@code to}, as a clause that can follow "because". */
-        String because(Edge step, String from, String to);
+        String explain(Edge step, String from, String to);
 
         /** Returns the edge's label for a diagram, such as {@code key 5}; empty for process and real-time edges. */
-        String about(Edge step);
+        String label(Edge step);
 
         /** Returns the transactions that establish the version order on which this edge relies. */
         int[] witnesses(Edge step);
@@ -272,14 +272,14 @@ final class AnomalyEvidence {
 
     /** Explains process and real-time edges. */
     static final class Orderings {
-        private static final long SHORTEST_GAP = 50_000;
+        private static final long MIN_GAP_NANOS = 50_000;
 
         private Orderings() {}
 
         /** Returns the reason for a process or real-time edge, as a clause that can follow "because". */
-        static String because(Edge step, TransactionTable transactions, String from, String to) {
+        static String explain(Edge step, TransactionTable transactions, String from, String to) {
             History history = transactions.history();
-            if (step.why() == Edge.Why.PROCESS) {
+            if (step.type() == Edge.Type.PROCESS) {
                 Operation first = history.get(transactions.invocation()[step.from()]);
                 return first.describeProcess() + " ran " + from + " before " + to;
             }
@@ -287,7 +287,7 @@ final class AnomalyEvidence {
             Operation invoked = history.get(transactions.invocation()[step.to()]);
             String gap = "";
             long nanos = invoked.time() - completed.time();
-            if (completed.time() >= 0 && nanos >= SHORTEST_GAP) {
+            if (completed.time() >= 0 && nanos >= MIN_GAP_NANOS) {
                 gap = nanos < 1e9
                         ? String.format(Locale.ROOT, "%.1f ms ", nanos / 1e6)
                         : String.format(Locale.ROOT, "%.1f s ", nanos / 1e9);

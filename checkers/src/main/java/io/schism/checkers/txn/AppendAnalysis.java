@@ -1,7 +1,7 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.ArrayList;
@@ -21,10 +21,10 @@ import java.util.Set;
 final class AppendAnalysis {
     private static final int UNSEEN = -1;
     private final TransactionTable transactions;
-    private final AppendDialect dialect;
+    private final AppendSemantics semantics;
     private final AppendEvidence evidence;
-    private final AppendScrutiny scrutiny;
-    private final Transcript transcript;
+    private final AppendElementChecker elementChecker;
+    private final TransactionFormatter formatter;
     private final Anomalies anomalies;
     private final DependencyGraph.Builder edges;
     private final BudgetMeter meter;
@@ -37,22 +37,22 @@ final class AppendAnalysis {
     private final IntList tailReaders = new IntList(16);
     private final IntList unseen = new IntList(16);
     private final IntList updaters = new IntList(16);
-    private int[] place = new int[64];
+    private int[] versionIndex = new int[64];
     private boolean[] intermediate = new boolean[64];
 
     AppendAnalysis(
             TransactionTable transactions,
-            AppendDialect dialect,
-            Transcript transcript,
+            AppendSemantics semantics,
+            TransactionFormatter formatter,
             Anomalies anomalies,
             DependencyGraph.Builder edges,
             IsolationOptions options,
             BudgetMeter meter) {
         this.transactions = transactions;
-        this.dialect = dialect;
-        this.transcript = transcript;
-        this.evidence = new AppendEvidence(transcript, dialect);
-        this.scrutiny = new AppendScrutiny(transcript, evidence, anomalies, options.emptyAtStart());
+        this.semantics = semantics;
+        this.formatter = formatter;
+        this.evidence = new AppendEvidence(formatter, semantics);
+        this.elementChecker = new AppendElementChecker(formatter, evidence, anomalies, options.emptyAtStart());
         this.anomalies = anomalies;
         this.edges = edges;
         this.options = options;
@@ -62,12 +62,12 @@ final class AppendAnalysis {
 
     /** Adds the dependency edges and reports the non-cycle anomalies. */
     void run() {
-        for (AppendDialect.Misread misread : dialect.misreads()) {
+        for (AppendSemantics.InternalAnomaly misread : semantics.internalAnomalies()) {
             String anomaly = misread.future() ? "future-read" : "internal";
-            anomalies.add(anomaly, () -> evidence.misread(anomaly, misread));
+            anomalies.add(anomaly, () -> evidence.internalAnomaly(anomaly, misread));
         }
         Set<Integer> suspect = new HashSet<>();
-        for (AppendDialect.Clash clash : dialect.clashes()) {
+        for (AppendSemantics.IncompatibleReads clash : semantics.incompatibleReads()) {
             suspect.add(clash.key());
             anomalies.add("incompatible-order", () -> evidence.incompatible(clash));
         }
@@ -97,7 +97,7 @@ final class AppendAnalysis {
             if (writers.length == 0) {
                 continue;
             }
-            int witness = dialect.longestBy(key);
+            int witness = semantics.longestReader(key);
             chains.add(new Observations.Chain(key, writers, "as the longest list shows", witness));
             Set<Integer> placed = new HashSet<>();
             Arrays.stream(writers).forEach(placed::add);
@@ -114,18 +114,18 @@ final class AppendAnalysis {
     }
 
     private void key(int key, int[] mops, int from, int to, boolean suspect) {
-        if (place.length < to - from) {
-            place = new int[Math.max(to - from, place.length * 2)];
-            intermediate = new boolean[place.length];
+        if (versionIndex.length < to - from) {
+            versionIndex = new int[Math.max(to - from, versionIndex.length * 2)];
+            intermediate = new boolean[versionIndex.length];
         }
         indexAppends(key, mops, from, to);
-        boolean odd = order(key, mops, from) || suspect;
+        boolean anomalous = order(key, mops, from) || suspect;
         reads(key, mops, from, to);
-        chain(key);
+        addWriteDependencies(key);
         // Readers of the last observed version missed every unobserved append.
-        edges.join(tailReaders, unseen, options.directEdges());
-        if (odd) {
-            scrutiny.scrutinize(orders[key], appends, mops, from, to);
+        edges.addAntiDependencies(tailReaders, unseen, options.directEdges());
+        if (anomalous) {
+            elementChecker.check(orders[key], appends, mops, from, to);
         }
     }
 
@@ -134,19 +134,19 @@ final class AppendAnalysis {
      * followed by another append of the same transaction.
      */
     private void indexAppends(int key, int[] mops, int from, int to) {
-        appends.begin(to - from);
+        appends.reset(to - from);
         int before = UNSEEN;
         for (int i = from; i < to; i++) {
             int mop = mops[i];
-            place[i - from] = UNSEEN;
+            versionIndex[i - from] = UNSEEN;
             intermediate[i - from] = false;
             if (transactions.kind()[mop] != TransactionTable.WRITE) {
                 continue;
             }
             if (appends.put(transactions.value()[mop], i - from) != LongIndex.ABSENT) {
-                throw new UnusableHistoryException("value " + Transcript.text(transcript.valueOf(mop))
+                throw new UnusableHistoryException("value " + TransactionFormatter.text(formatter.valueOf(mop))
                         + " was appended to key "
-                        + Transcript.text(transactions.codes().keyOf(key))
+                        + TransactionFormatter.text(transactions.codes().keyOf(key))
                         + " more than once; appended values must be unique per key");
             }
             if (before != UNSEEN
@@ -159,31 +159,31 @@ final class AppendAnalysis {
 
     /** Builds the key's version order. Returns true if it has an unwritten, duplicate or aborted element. */
     private boolean order(int key, int[] mops, int from) {
-        int length = dialect.length(key);
-        long[] longest = dialect.longest(key);
+        int length = semantics.length(key);
+        long[] longest = semantics.longest(key);
         int[] order = new int[length];
         int size = 0;
-        boolean odd = false;
+        boolean anomalous = false;
         for (int i = 0; i < length; i++) {
             int append = appends.get(longest[i]);
             if (append == LongIndex.ABSENT) {
-                odd = true;
+                anomalous = true;
                 order[size] = UNSEEN;
                 appends.put(longest[i], -2 - size);
-            } else if (append < 0 || place[append] != UNSEEN) {
-                odd = true;
+            } else if (append < 0 || versionIndex[append] != UNSEEN) {
+                anomalous = true;
                 continue;
             } else {
                 order[size] = mops[from + append];
-                place[append] = size;
+                versionIndex[append] = size;
             }
             size++;
         }
         orders[key] = size == length ? order : Arrays.copyOf(order, size);
         for (int mop : orders[key]) {
-            odd |= mop >= 0 && !transactions.possible(transactions.owner()[mop]);
+            anomalous |= mop >= 0 && !transactions.mayHaveCommitted(transactions.owner()[mop]);
         }
-        return odd;
+        return anomalous;
     }
 
     private void reads(int key, int[] mops, int from, int to) {
@@ -208,9 +208,11 @@ final class AppendAnalysis {
                 if (external == -2) {
                     external = version;
                 }
-                follow(order, version, owner);
+                addAntiDependency(order, version, owner);
             } else if (kind == TransactionTable.WRITE) {
-                if (place[i - from] == UNSEEN && transactions.possible(owner) && !lastOf(unseen, owner)) {
+                if (versionIndex[i - from] == UNSEEN
+                        && transactions.mayHaveCommitted(owner)
+                        && !endsWith(unseen, owner)) {
                     unseen.add(owner);
                 }
                 if (external >= UNSEEN && transactions.ok(owner)) {
@@ -218,10 +220,10 @@ final class AppendAnalysis {
                     updaters.add(owner);
                 }
                 if (appendBefore != UNSEEN
-                        && transactions.possible(owner)
-                        && turnedRound(appendBefore - from, i - from)) {
+                        && transactions.mayHaveCommitted(owner)
+                        && reordered(appendBefore - from, i - from)) {
                     int before = mops[appendBefore];
-                    anomalies.add("cyclic-versions", () -> evidence.turnedRound(key, before, mop));
+                    anomalies.add("cyclic-versions", () -> evidence.reorderedAppends(key, before, mop));
                 }
                 appendBefore = i;
                 external = -3;
@@ -248,16 +250,16 @@ final class AppendAnalysis {
         }
         int writer = transactions.owner()[mops[from + append]];
         int reader = transactions.owner()[mop];
-        if (transactions.possible(writer)) {
+        if (transactions.mayHaveCommitted(writer)) {
             edges.add(writer, reader, DependencyGraph.WR);
         }
         if (intermediate[append] && writer != reader) {
             anomalies.add("G1b", () -> evidence.intermediateRead(mop, writer));
         }
-        return place[append] == UNSEEN ? -4 : place[append];
+        return versionIndex[append] == UNSEEN ? -4 : versionIndex[append];
     }
 
-    private void follow(int[] order, int version, int reader) {
+    private void addAntiDependency(int[] order, int version, int reader) {
         if (version < UNSEEN) {
             return;
         }
@@ -266,19 +268,19 @@ final class AppendAnalysis {
             return;
         }
         int next = order[version + 1];
-        if (next >= 0 && transactions.possible(transactions.owner()[next])) {
+        if (next >= 0 && transactions.mayHaveCommitted(transactions.owner()[next])) {
             edges.add(reader, transactions.owner()[next], DependencyGraph.RW);
         }
     }
 
-    private void chain(int key) {
+    private void addWriteDependencies(int key) {
         int[] order = orders[key];
         for (int i = 0; i + 1 < order.length; i++) {
             writeDependency(order[i], order[i + 1]);
         }
         if (order.length > 0 && unseen.size() > 0) {
             int last = order[order.length - 1];
-            if (last >= 0 && transactions.possible(transactions.owner()[last])) {
+            if (last >= 0 && transactions.mayHaveCommitted(transactions.owner()[last])) {
                 for (int i = 0; i < unseen.size(); i++) {
                     edges.add(transactions.owner()[last], unseen.get(i), DependencyGraph.WW);
                 }
@@ -292,18 +294,19 @@ final class AppendAnalysis {
         }
         int from = transactions.owner()[before];
         int to = transactions.owner()[next];
-        if (transactions.possible(from) && transactions.possible(to)) {
+        if (transactions.mayHaveCommitted(from) && transactions.mayHaveCommitted(to)) {
             edges.add(from, to, DependencyGraph.WW);
         }
     }
 
     /** Returns whether the later of two appends by one transaction was observed without the earlier one before it. */
-    private boolean turnedRound(int earlier, int later) {
-        return place[later] != UNSEEN && (place[earlier] == UNSEEN || place[earlier] > place[later]);
+    private boolean reordered(int earlier, int later) {
+        return versionIndex[later] != UNSEEN
+                && (versionIndex[earlier] == UNSEEN || versionIndex[earlier] > versionIndex[later]);
     }
 
-    private static boolean lastOf(IntList some, int transaction) {
-        return some.size() > 0 && some.get(some.size() - 1) == transaction;
+    private static boolean endsWith(IntList ids, int transaction) {
+        return ids.size() > 0 && ids.get(ids.size() - 1) == transaction;
     }
 
     private void lostUpdates(int key) {
@@ -317,9 +320,9 @@ final class AppendAnalysis {
                     .add(updaters.get(i + 1));
         }
         for (Map.Entry<Integer, List<Integer>> entry : byVersion.entrySet()) {
-            List<Integer> same = entry.getValue();
-            if (same.size() > 1) {
-                anomalies.add("lost-update", () -> evidence.lostUpdate(key, state(key, entry.getKey()), same));
+            List<Integer> writers = entry.getValue();
+            if (writers.size() > 1) {
+                anomalies.add("lost-update", () -> evidence.lostUpdate(key, state(key, entry.getKey()), writers));
             }
         }
     }
@@ -329,6 +332,8 @@ final class AppendAnalysis {
             return "empty";
         }
         int mop = orders[key][version];
-        return mop < 0 ? "ending in the same element" : "ending in " + Transcript.text(transcript.valueOf(mop));
+        return mop < 0
+                ? "ending in the same element"
+                : "ending in " + TransactionFormatter.text(formatter.valueOf(mop));
     }
 }

@@ -2,7 +2,7 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.Evidence;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import java.util.Arrays;
@@ -14,27 +14,28 @@ import org.jspecify.annotations.Nullable;
 /** Builds the evidence for non-cycle anomalies in list-append histories. */
 final class AppendEvidence {
     private final TransactionTable transactions;
-    private final Transcript transcript;
-    private final AppendDialect dialect;
+    private final TransactionFormatter formatter;
+    private final AppendSemantics semantics;
     private final AnomalyEvidence evidence;
 
-    AppendEvidence(Transcript transcript, AppendDialect dialect) {
-        this.transactions = transcript.transactions();
-        this.transcript = transcript;
-        this.dialect = dialect;
-        this.evidence = new AnomalyEvidence(transcript);
+    AppendEvidence(TransactionFormatter formatter, AppendSemantics semantics) {
+        this.transactions = formatter.transactions();
+        this.formatter = formatter;
+        this.semantics = semantics;
+        this.evidence = new AnomalyEvidence(formatter);
     }
 
-    Evidence misread(String anomaly, AppendDialect.Misread misread) {
-        return evidence.plain(anomaly, misread.sentence(), Map.of(), List.of(), misread.transaction());
+    Evidence internalAnomaly(String anomaly, AppendSemantics.InternalAnomaly internalAnomaly) {
+        return evidence.nonCycle(
+                anomaly, internalAnomaly.message(), Map.of(), List.of(), internalAnomaly.transaction());
     }
 
     private String keyText(int mop) {
-        return Transcript.text(transactions.codes().keyOf(transactions.key()[mop]));
+        return TransactionFormatter.text(transactions.codes().keyOf(transactions.key()[mop]));
     }
 
     private String text(int mop) {
-        return Transcript.text(transcript.valueOf(mop));
+        return TransactionFormatter.text(formatter.valueOf(mop));
     }
 
     private Map<String, @Nullable Object> details(int key) {
@@ -43,9 +44,9 @@ final class AppendEvidence {
         return details;
     }
 
-    Evidence incompatible(AppendDialect.Clash clash) {
-        String name = Transcript.text(transactions.codes().keyOf(clash.key()));
-        return evidence.plain(
+    Evidence incompatible(AppendSemantics.IncompatibleReads clash) {
+        String name = TransactionFormatter.text(transactions.codes().keyOf(clash.key()));
+        return evidence.nonCycle(
                 "incompatible-order",
                 "T1 and T2 read incompatible lists from key " + name + ": neither is a prefix of the other",
                 details(clash.key()),
@@ -55,23 +56,23 @@ final class AppendEvidence {
     }
 
     Evidence intermediateRead(int mop, int writer) {
-        return evidence.plain(
+        return evidence.nonCycle(
                 "G1b",
                 "T2 read key " + keyText(mop) + " as " + text(mop)
                         + ", an intermediate state of T1, which appended to it again",
                 details(transactions.key()[mop]),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.WR)),
                 writer,
                 transactions.owner()[mop]);
     }
 
     Evidence abortedRead(int mop, int writer, @Nullable Object element) {
-        return evidence.plain(
+        return evidence.nonCycle(
                 "G1a",
-                "T2 read " + Transcript.text(element) + " in key " + keyText(mop)
+                "T2 read " + TransactionFormatter.text(element) + " in key " + keyText(mop)
                         + ", which was appended by the failed transaction T1",
                 details(transactions.key()[mop]),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.WR)),
                 writer,
                 transactions.owner()[mop]);
     }
@@ -83,16 +84,16 @@ final class AppendEvidence {
      */
     Evidence unwrittenRead(int mop, @Nullable Object element, int witness) {
         int reader = transactions.owner()[mop];
-        String sentence =
-                "T1 read " + Transcript.text(element) + " in key " + keyText(mop) + ", which no transaction appended";
-        int[] some = witness < 0 || witness == reader ? new int[] {reader} : new int[] {reader, witness};
-        return evidence.plain("unwritten-read", sentence, details(transactions.key()[mop]), List.of(), some);
+        String message = "T1 read " + TransactionFormatter.text(element) + " in key " + keyText(mop)
+                + ", which no transaction appended";
+        int[] ids = witness < 0 || witness == reader ? new int[] {reader} : new int[] {reader, witness};
+        return evidence.nonCycle("unwritten-read", message, details(transactions.key()[mop]), List.of(), ids);
     }
 
     Evidence duplicate(int mop, @Nullable Object element) {
-        return evidence.plain(
+        return evidence.nonCycle(
                 "duplicate-elements",
-                "T1 read a list from key " + keyText(mop) + " that contains " + Transcript.text(element)
+                "T1 read a list from key " + keyText(mop) + " that contains " + TransactionFormatter.text(element)
                         + " more than once",
                 details(transactions.key()[mop]),
                 List.of(),
@@ -101,59 +102,60 @@ final class AppendEvidence {
 
     Evidence dirtyUpdate(int aborted, int committed) {
         int key = transactions.key()[aborted];
-        return evidence.plain(
+        return evidence.nonCycle(
                 "dirty-update",
                 "T2 appended " + text(committed) + " to key " + keyText(aborted) + " after " + text(aborted)
                         + ", which was appended by the failed transaction T1",
                 details(key),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WW)),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.WW)),
                 transactions.owner()[aborted],
                 transactions.owner()[committed],
-                dialect.longestBy(key));
+                semantics.longestReader(key));
     }
 
-    Evidence turnedRound(int key, int earlier, int later) {
-        return evidence.plain(
+    Evidence reorderedAppends(int key, int earlier, int later) {
+        return evidence.nonCycle(
                 "cyclic-versions",
                 "T1 appended " + text(earlier) + " to key " + keyText(earlier) + " before " + text(later)
                         + ", but T2 read " + text(later) + " without " + text(earlier) + " before it",
                 details(key),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.WR)),
                 transactions.owner()[earlier],
-                dialect.longestBy(key));
+                semantics.longestReader(key));
     }
 
-    Evidence lostUpdate(int key, String state, List<Integer> same) {
-        return evidence.plain(
+    Evidence lostUpdate(int key, String state, List<Integer> writers) {
+        return evidence.nonCycle(
                 "lost-update",
                 "T1 and T2 read the same version of key "
-                        + Transcript.text(transactions.codes().keyOf(key)) + " (" + state + ") and both appended to it",
+                        + TransactionFormatter.text(transactions.codes().keyOf(key)) + " (" + state
+                        + ") and both appended to it",
                 details(key),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.RW), new CycleDrawing.Arrow(1, 0, Edge.Why.RW)),
-                same.get(0),
-                same.get(1));
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.RW), new CycleDrawing.Arrow(1, 0, Edge.Type.RW)),
+                writers.get(0),
+                writers.get(1));
     }
 
     /** Explains the dependencies between list-append transactions. */
     static final class Explanations implements Explainer {
-        private static final int[] NOBODY = {};
+        private static final int[] NONE = {};
 
         private final TransactionTable transactions;
-        private final Transcript transcript;
-        private final AppendDialect dialect;
+        private final TransactionFormatter formatter;
+        private final AppendSemantics semantics;
         private final AppendAnalysis analysis;
 
-        Explanations(Transcript transcript, AppendDialect dialect, AppendAnalysis analysis) {
-            this.transactions = transcript.transactions();
-            this.transcript = transcript;
-            this.dialect = dialect;
+        Explanations(TransactionFormatter formatter, AppendSemantics semantics, AppendAnalysis analysis) {
+            this.transactions = formatter.transactions();
+            this.formatter = formatter;
+            this.semantics = semantics;
             this.analysis = analysis;
         }
 
         @Override
-        public String because(Edge step, String from, String to) {
+        public String explain(Edge step, String from, String to) {
             int[] pair = pair(step);
-            return switch (step.why()) {
+            return switch (step.type()) {
                 case WW ->
                     "%s appended %s to key %s and %s appended %s after it"
                             .formatted(from, text(pair[0]), keyText(pair[0]), to, text(pair[1]));
@@ -165,28 +167,28 @@ final class AppendEvidence {
                                     ? "%s read key %s as %s, but in the longest read its last element precedes %s's append of %s"
                                     : "%s read key %s as %s and so did not observe %s's append of %s")
                             .formatted(from, keyText(pair[0]), text(pair[0]), to, text(pair[1]));
-                case PROCESS, REALTIME -> AnomalyEvidence.Orderings.because(step, transactions, from, to);
+                case PROCESS, REALTIME -> AnomalyEvidence.Orderings.explain(step, transactions, from, to);
             };
         }
 
         @Override
-        public String about(Edge step) {
+        public String label(Edge step) {
             int[] pair = pair(step);
             return pair.length == 0 ? "" : "key " + keyText(pair[0]);
         }
 
         @Override
         public int[] witnesses(Edge step) {
-            if (step.why() != Edge.Why.WW && step.why() != Edge.Why.RW) {
-                return NOBODY;
+            if (step.type() != Edge.Type.WW && step.type() != Edge.Type.RW) {
+                return NONE;
             }
             int key = transactions.key()[pair(step)[1]];
-            return analysis.order(key).length == 0 ? NOBODY : new int[] {dialect.longestBy(key)};
+            return analysis.order(key).length == 0 ? NONE : new int[] {semantics.longestReader(key)};
         }
 
         /** Returns whether a read contains an appended element. For an rw edge, that requires inconsistent lists. */
         private boolean contains(int read, int append) {
-            return transcript.valueOf(read) instanceof List<?> list
+            return formatter.valueOf(read) instanceof List<?> list
                     && list.stream()
                             .anyMatch(element -> transactions.codes().code(element)
                                     == transactions.value()[append]);
@@ -194,30 +196,30 @@ final class AppendEvidence {
 
         /** Returns the two micro-operations that cause a data dependency; empty for other edges. */
         private int[] pair(Edge step) {
-            if (step.why() == Edge.Why.PROCESS || step.why() == Edge.Why.REALTIME) {
-                return NOBODY;
+            if (step.type() == Edge.Type.PROCESS || step.type() == Edge.Type.REALTIME) {
+                return NONE;
             }
             for (int a = transactions.first()[step.from()]; a < transactions.end()[step.from()]; a++) {
                 for (int b = transactions.first()[step.to()]; b < transactions.end()[step.to()]; b++) {
-                    if (transactions.key()[a] == transactions.key()[b] && makes(step.why(), a, b)) {
+                    if (transactions.key()[a] == transactions.key()[b] && causes(step.type(), a, b)) {
                         return new int[] {a, b};
                     }
                 }
             }
-            throw new IllegalStateException("no " + step.why() + " dependency between transactions " + step.from()
+            throw new IllegalStateException("no " + step.type() + " dependency between transactions " + step.from()
                     + " and " + step.to() + ", although the graph has that edge");
         }
 
-        private boolean makes(Edge.Why why, int a, int b) {
+        private boolean causes(Edge.Type type, int a, int b) {
             boolean aWrites = transactions.kind()[a] == TransactionTable.WRITE;
             boolean bWrites = transactions.kind()[b] == TransactionTable.WRITE;
-            return switch (why) {
-                case WW -> aWrites && bWrites && follows(place(a), b);
+            return switch (type) {
+                case WW -> aWrites && bWrites && follows(versionIndex(a), b);
                 case WR ->
                     aWrites
                             && reads(b)
                             && transactions.value()[b] == transactions.value()[a];
-                case RW -> reads(a) && bWrites && follows(placeRead(a), b);
+                case RW -> reads(a) && bWrites && follows(versionIndexOfRead(a), b);
                 case PROCESS, REALTIME -> false;
             };
         }
@@ -231,12 +233,12 @@ final class AppendEvidence {
             if (version < -1) {
                 return false;
             }
-            int place = place(append);
-            return place < 0 ? version == order.length - 1 : version + 1 == place;
+            int versionIndex = versionIndex(append);
+            return versionIndex < 0 ? version == order.length - 1 : version + 1 == versionIndex;
         }
 
         /** Returns the index of an append in its key's version order, or -2 if no read observed it. */
-        private int place(int append) {
+        private int versionIndex(int append) {
             int[] order = analysis.order(transactions.key()[append]);
             for (int i = 0; i < order.length; i++) {
                 if (order[i] == append) {
@@ -246,15 +248,15 @@ final class AppendEvidence {
             return -2;
         }
 
-        private int placeRead(int read) {
+        private int versionIndexOfRead(int read) {
             long last = transactions.value()[read];
             if (last == Codes.NIL) {
                 return -1;
             }
             int key = transactions.key()[read];
-            long[] longest = dialect.longest(key);
+            long[] longest = semantics.longest(key);
             long[] distinct =
-                    Arrays.stream(longest, 0, dialect.length(key)).distinct().toArray();
+                    Arrays.stream(longest, 0, semantics.length(key)).distinct().toArray();
             for (int i = 0; i < distinct.length; i++) {
                 if (distinct[i] == last) {
                     return i;
@@ -264,11 +266,12 @@ final class AppendEvidence {
         }
 
         private String keyText(int mop) {
-            return Transcript.text(transactions.codes().keyOf(transactions.key()[mop]));
+            return TransactionFormatter.text(
+                    transactions.codes().keyOf(transactions.key()[mop]));
         }
 
         private String text(int mop) {
-            return Transcript.text(transcript.valueOf(mop));
+            return TransactionFormatter.text(formatter.valueOf(mop));
         }
     }
 }

@@ -30,7 +30,7 @@ final class Clauses {
 
     /** Requires that at least one of the literals is false. */
     void forbid(int... literals) {
-        meter.occupy(160 + literals.length * 8L);
+        meter.allocate(160 + literals.length * 8L);
         VecInt clause = new VecInt(literals.length);
         for (int literal : literals) {
             clause.push(-literal);

@@ -32,11 +32,11 @@ final class Components {
 
     /** Returns the number of vertices in each component. */
     int[] sizes() {
-        int most = lowest - 1;
+        int highest = lowest - 1;
         for (int c : component) {
-            most = Math.max(most, c);
+            highest = Math.max(highest, c);
         }
-        int[] sizes = new int[most - lowest + 1];
+        int[] sizes = new int[highest - lowest + 1];
         for (int c : component) {
             sizes[c - lowest]++;
         }
@@ -121,15 +121,15 @@ final class Components {
                 if (w == Digraph.HIDDEN) {
                     continue;
                 }
-                int there = index[w];
-                if (there == 0) {
+                int targetIndex = index[w];
+                if (targetIndex == 0) {
                     index[v] = low;
                     edge[depth] = e;
                     enter(w);
                     return;
                 }
-                if (there < low) {
-                    low = there;
+                if (targetIndex < low) {
+                    low = targetIndex;
                     notRoot[v] = true;
                 }
             }

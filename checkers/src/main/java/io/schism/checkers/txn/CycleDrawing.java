@@ -1,6 +1,6 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import java.util.List;
 import java.util.Locale;
@@ -13,13 +13,13 @@ import java.util.TreeMap;
  * so no layout library is needed.
  */
 final class CycleDrawing {
-    private static final int MOST_BOXES = 24;
-    private static final int LONGEST_CHIP = 44;
+    private static final int MAX_BOXES = 24;
+    private static final int MAX_CHIP_LENGTH = 44;
     private static final int LEFT = 150;
     private static final int TOP = 46;
     private static final int BOX_HEIGHT = 58;
     private static final int GAP = 44;
-    private static final double CHARACTER = 7.3;
+    private static final double CHARACTER_WIDTH = 7.3;
 
     /** Maps each color to its dark-mode equivalent. */
     private static final Map<String, String> DARK = new TreeMap<>(Map.ofEntries(
@@ -45,7 +45,7 @@ final class CycleDrawing {
         int widest = 260;
         for (Box box : boxes) {
             widest = Math.max(widest, (int)
-                    Math.max(box.chipsWidth() + 24, (box.where().length() + 6) * CHARACTER + 24));
+                    Math.max(box.chipsWidth() + 24, (box.subtitle().length() + 6) * CHARACTER_WIDTH + 24));
         }
         this.width = widest;
     }
@@ -54,10 +54,10 @@ final class CycleDrawing {
      * The box of one transaction.
      *
      * @param name its name in the explanation, such as {@code T1}
-     * @param where its process and history indices
+     * @param subtitle its process and history indices
      * @param microOperations its formatted micro-operations
      */
-    record Box(String name, String where, List<String> microOperations) {
+    record Box(String name, String subtitle, List<String> microOperations) {
         Box {
             microOperations = List.copyOf(microOperations);
         }
@@ -76,22 +76,22 @@ final class CycleDrawing {
      *
      * @param from the index of the earlier transaction's box
      * @param to the index of the later transaction's box
-     * @param why the type of dependency
-     * @param about an additional label such as {@code key 5}, or empty
+     * @param type the type of dependency
+     * @param detail an additional label such as {@code key 5}, or empty
      */
-    record Arrow(int from, int to, Edge.Why why, String about) {
-        Arrow(int from, int to, Edge.Why why) {
-            this(from, to, why, "");
+    record Arrow(int from, int to, Edge.Type type, String detail) {
+        Arrow(int from, int to, Edge.Type type) {
+            this(from, to, type, "");
         }
     }
 
     static String of(String title, List<Box> boxes, List<Arrow> arrows) {
-        List<Box> drawn = boxes.subList(0, Math.min(MOST_BOXES, boxes.size()));
+        List<Box> drawn = boxes.subList(0, Math.min(MAX_BOXES, boxes.size()));
         return new CycleDrawing(drawn).draw(title, boxes.size() - drawn.size(), arrows);
     }
 
-    private String draw(String title, int left, List<Arrow> arrows) {
-        int height = TOP + boxes.size() * (BOX_HEIGHT + GAP) - (left > 0 ? 0 : GAP) + 8;
+    private String draw(String title, int omitted, List<Arrow> arrows) {
+        int height = TOP + boxes.size() * (BOX_HEIGHT + GAP) - (omitted > 0 ? 0 : GAP) + 8;
         int total = LEFT + width + 24;
         svg.append("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"").append(total);
         svg.append("\" height=\"").append(height).append("\" viewBox=\"0 0 ").append(total);
@@ -109,8 +109,8 @@ final class CycleDrawing {
                 arrow(arrow);
             }
         }
-        if (left > 0) {
-            text(LEFT, height - 12, "#57606a", "", "… and " + Amounts.count(left, "more transaction"));
+        if (omitted > 0) {
+            text(LEFT, height - 12, "#57606a", "", "… and " + Formats.count(omitted, "more transaction"));
         }
         return svg.append("</svg>\n").toString();
     }
@@ -132,19 +132,19 @@ final class CycleDrawing {
 
     private void marker() {
         svg.append("<defs>");
-        for (Edge.Why why : Edge.Why.values()) {
-            svg.append("<marker id=\"head-").append(word(why));
+        for (Edge.Type type : Edge.Type.values()) {
+            svg.append("<marker id=\"head-").append(id(type));
             svg.append("\" viewBox=\"0 0 10 10\" refX=\"9\" refY=\"5\" markerWidth=\"7\" markerHeight=\"7\" ");
             svg.append("orient=\"auto\"><path d=\"M0 0L10 5L0 10z\" fill=\"")
-                    .append(colour(why))
+                    .append(color(type))
                     .append("\"/></marker>");
         }
         svg.append("</defs>\n");
     }
 
-    private void box(int place) {
-        Box box = boxes.get(place);
-        int y = top(place);
+    private void box(int index) {
+        Box box = boxes.get(index);
+        int y = top(index);
         svg.append("<rect x=\"")
                 .append(LEFT)
                 .append("\" y=\"")
@@ -153,7 +153,7 @@ final class CycleDrawing {
                 .append(width);
         svg.append("\" height=\"").append(BOX_HEIGHT).append("\" rx=\"6\" fill=\"#f6f8fa\" stroke=\"#8c959f\"/>\n");
         text(LEFT + 12, y + 19, "#1f2328", "font-weight=\"bold\"", box.name());
-        text(LEFT + 44, y + 19, "#57606a", "", box.where());
+        text(LEFT + 44, y + 19, "#57606a", "", box.subtitle());
         double x = LEFT + 12;
         for (String microOperation : box.microOperations()) {
             double chip = chipWidth(microOperation);
@@ -166,14 +166,14 @@ final class CycleDrawing {
             svg.append(round(chip)).append("\" height=\"22\" rx=\"4\" fill=\"").append(read ? "#ddf4ff" : "#fff1d6");
             svg.append("\" stroke=\"").append(read ? "#54aeff" : "#d4a72c").append("\">");
             svg.append("<title>").append(escape(microOperation)).append("</title></rect>\n");
-            text(x + 7, y + 43, "#1f2328", "", shortened(microOperation));
+            text(x + 7, y + 43, "#1f2328", "", truncate(microOperation));
             x += chip + 8;
         }
     }
 
     private void arrow(Arrow arrow) {
-        String stroke = "fill=\"none\" stroke=\"" + colour(arrow.why())
-                + "\" stroke-width=\"1.6\" marker-end=\"url(#head-" + word(arrow.why()) + ")\"";
+        String stroke = "fill=\"none\" stroke=\"" + color(arrow.type())
+                + "\" stroke-width=\"1.6\" marker-end=\"url(#head-" + id(arrow.type()) + ")\"";
         if (arrow.to() == arrow.from() + 1) {
             int x = LEFT + 40;
             int y = top(arrow.from()) + BOX_HEIGHT;
@@ -184,8 +184,8 @@ final class CycleDrawing {
                     .append('V')
                     .append(y + GAP - 1);
             svg.append("\" ").append(stroke).append("/>\n");
-            String about = arrow.about().isEmpty() ? "" : ", " + arrow.about();
-            text(x + 10, y + GAP / 2 + 4, colour(arrow.why()), "", label(arrow.why()) + about);
+            String detail = arrow.detail().isEmpty() ? "" : ", " + arrow.detail();
+            text(x + 10, y + GAP / 2 + 4, color(arrow.type()), "", label(arrow.type()) + detail);
             return;
         }
         int from = top(arrow.from()) + BOX_HEIGHT / 2 + 8;
@@ -207,8 +207,8 @@ final class CycleDrawing {
                 .append(LEFT - 1)
                 .append(' ');
         svg.append(to).append("\" ").append(stroke).append("/>\n");
-        text(10, (from + to) / 2.0 - 4, colour(arrow.why()), "", label(arrow.why()));
-        text(10, (from + to) / 2.0 + 12, colour(arrow.why()), "", shortened(arrow.about()));
+        text(10, (from + to) / 2.0 - 4, color(arrow.type()), "", label(arrow.type()));
+        text(10, (from + to) / 2.0 + 12, color(arrow.type()), "", truncate(arrow.detail()));
     }
 
     private void text(double x, double y, String fill, String attributes, String content) {
@@ -221,28 +221,28 @@ final class CycleDrawing {
         svg.append("\" ").append(attributes).append('>').append(escape(content)).append("</text>\n");
     }
 
-    private static int top(int place) {
-        return TOP + place * (BOX_HEIGHT + GAP);
+    private static int top(int index) {
+        return TOP + index * (BOX_HEIGHT + GAP);
     }
 
     private static double chipWidth(String text) {
-        return shortened(text).length() * CHARACTER + 14;
+        return truncate(text).length() * CHARACTER_WIDTH + 14;
     }
 
-    private static String shortened(String text) {
-        return text.length() <= LONGEST_CHIP ? text : text.substring(0, LONGEST_CHIP - 1) + "…";
+    private static String truncate(String text) {
+        return text.length() <= MAX_CHIP_LENGTH ? text : text.substring(0, MAX_CHIP_LENGTH - 1) + "…";
     }
 
     private static String round(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 
-    private static String word(Edge.Why why) {
-        return why.name().toLowerCase(Locale.ROOT);
+    private static String id(Edge.Type type) {
+        return type.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String label(Edge.Why why) {
-        return switch (why) {
+    private static String label(Edge.Type type) {
+        return switch (type) {
             case WW -> "overwritten (ww)";
             case WR -> "was read (wr)";
             case RW -> "not seen (rw)";
@@ -251,8 +251,8 @@ final class CycleDrawing {
         };
     }
 
-    private static String colour(Edge.Why why) {
-        return switch (why) {
+    private static String color(Edge.Type type) {
+        return switch (type) {
             case WW -> "#9a6700";
             case WR -> "#0969da";
             case RW -> "#cf222e";

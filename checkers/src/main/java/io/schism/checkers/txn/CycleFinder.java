@@ -14,7 +14,7 @@ final class CycleFinder {
     private final TransactionTable transactions;
     private final Order order;
     private final BudgetMeter meter;
-    private final OrderedGraph whole;
+    private final OrderedGraph orderedGraph;
     private final List<DependencyCycle> cycles = new ArrayList<>();
     private int components;
     private int largest;
@@ -26,12 +26,12 @@ final class CycleFinder {
         this.order = order;
         this.meter = meter;
         int[] next = order == Order.PROCESS ? transactions.nextOfProcess() : new int[0];
-        this.whole = OrderedGraph.of(graph, transactions, order, next);
+        this.orderedGraph = OrderedGraph.of(graph, transactions, order, next);
     }
 
-    void run(long patience) {
-        meter.occupy(Components.bytes(whole.vertices()));
-        Components found = Components.of(whole, meter);
+    void run(long maxSteps) {
+        meter.allocate(Components.bytes(orderedGraph.vertices()));
+        Components found = Components.of(orderedGraph, meter);
         int[] sizes = found.sizes();
         int[] start = new int[sizes.length + 1];
         for (int v = 0; v < graph.vertices(); v++) {
@@ -52,11 +52,11 @@ final class CycleFinder {
             }
         }
         if (members.length > 0) {
-            searchAll(start, members, patience);
+            searchAll(start, members, maxSteps);
         }
     }
 
-    private void searchAll(int[] start, int[] members, long patience) {
+    private void searchAll(int[] start, int[] members, long maxSteps) {
         int[] local = new int[graph.vertices()];
         Arrays.fill(local, History.NONE);
         for (int c = 0; c + 1 < start.length; c++) {
@@ -67,14 +67,14 @@ final class CycleFinder {
             int[] part = Arrays.copyOfRange(members, start[c], start[c + 1]);
             largest = Math.max(largest, part.length);
             Subgraph subgraph = Subgraph.of(graph, transactions, order, part, local);
-            CycleSearch.Result result = CycleSearch.search(subgraph, patience, meter);
+            CycleSearch.Result result = CycleSearch.search(subgraph, maxSteps, meter);
             cycles.addAll(result.cycles());
             timedOut |= result.timedOut();
         }
     }
 
     boolean anyEdge() {
-        return whole.anyEdge();
+        return orderedGraph.anyEdge();
     }
 
     List<DependencyCycle> cycles() {
@@ -107,14 +107,14 @@ final class CycleFinder {
     static final class OrderedGraph implements Digraph {
         private final DependencyGraph graph;
         private final Order order;
-        private final int[] follower;
+        private final int[] successors;
         private final int transactions;
         private final int chain;
 
-        private OrderedGraph(DependencyGraph graph, Order order, int[] follower) {
+        private OrderedGraph(DependencyGraph graph, Order order, int[] successors) {
             this.graph = graph;
             this.order = order;
-            this.follower = follower;
+            this.successors = successors;
             this.transactions = graph.transactions();
             this.chain = graph.vertices();
         }
@@ -140,17 +140,17 @@ final class CycleFinder {
         @Override
         public int successor(int vertex, int edge) {
             if (vertex >= chain) {
-                int place = vertex - chain;
+                int index = vertex - chain;
                 if (edge == 0) {
-                    return place;
+                    return index;
                 }
-                return place + 1 < transactions ? vertex + 1 : HIDDEN;
+                return index + 1 < transactions ? vertex + 1 : HIDDEN;
             }
             int slot = graph.start()[vertex] + edge;
             if (slot < graph.start()[vertex + 1]) {
                 return graph.target()[slot];
             }
-            int follows = follower[vertex];
+            int follows = successors[vertex];
             if (order == Order.PROCESS) {
                 return follows == History.NONE ? HIDDEN : follows;
             }
@@ -166,7 +166,7 @@ final class CycleFinder {
                 return false;
             }
             for (int t = 0; t < transactions; t++) {
-                if (order == Order.REALTIME ? follower[t] < transactions : follower[t] != History.NONE) {
+                if (order == Order.REALTIME ? successors[t] < transactions : successors[t] != History.NONE) {
                     return true;
                 }
             }

@@ -27,9 +27,9 @@ final class CycleSearch {
     private static final int DATA = DependencyGraph.WW | DependencyGraph.WR;
     private static final long STEPS_TO_IMPROVE = 2_000_000;
 
-    private final Subgraph part;
+    private final Subgraph subgraph;
     private final BudgetMeter meter;
-    private final long patience;
+    private final long maxSteps;
     private final List<DependencyCycle> found = new ArrayList<>();
     private final Set<String> implied = new HashSet<>();
     private boolean timedOut;
@@ -37,7 +37,7 @@ final class CycleSearch {
     private final int[] seen;
     private final int[] parent;
     private final int[] depth;
-    private final Edge.Why[] via;
+    private final Edge.Type[] via;
     private final int[] covered;
     private final int[] coveredAt;
     private final IntList queue = new IntList(16);
@@ -47,21 +47,21 @@ final class CycleSearch {
 
     private Subgraph.View view;
     private Components components;
-    private Subgraph.RwRule ruleOnTheWay = Subgraph.RwRule.NEVER;
+    private Subgraph.RwRule rwRule = Subgraph.RwRule.NEVER;
     private int goal;
 
-    private CycleSearch(Subgraph part, long patience, BudgetMeter meter) {
-        this.part = part;
-        this.patience = patience;
+    private CycleSearch(Subgraph subgraph, long maxSteps, BudgetMeter meter) {
+        this.subgraph = subgraph;
+        this.maxSteps = maxSteps;
         this.meter = meter;
-        int nodes = part.vertices * 2;
+        int nodes = subgraph.vertices * 2;
         seen = new int[nodes];
         parent = new int[nodes];
         depth = new int[nodes];
-        via = new Edge.Why[nodes];
-        covered = new int[part.transactions + 1];
-        coveredAt = new int[part.transactions + 1];
-        view = new Subgraph.View(part, DATA, Subgraph.RwRule.ANY, true);
+        via = new Edge.Type[nodes];
+        covered = new int[subgraph.transactions + 1];
+        coveredAt = new int[subgraph.transactions + 1];
+        view = new Subgraph.View(subgraph, DATA, Subgraph.RwRule.ANY, true);
         components = Components.of(view, meter);
     }
 
@@ -76,37 +76,37 @@ final class CycleSearch {
     /**
      * Searches one component.
      *
-     * @param patience the maximum number of edges to follow per class of cycles
+     * @param maxSteps the maximum number of edges to follow per class of cycles
      */
-    static Result search(Subgraph part, long patience, BudgetMeter meter) {
-        CycleSearch search = new CycleSearch(part, patience, meter);
-        search.level(false);
-        if (part.order != Order.NONE) {
-            search.level(true);
+    static Result search(Subgraph subgraph, long maxSteps, BudgetMeter meter) {
+        CycleSearch search = new CycleSearch(subgraph, maxSteps, meter);
+        search.searchClasses(false);
+        if (subgraph.order != Order.NONE) {
+            search.searchClasses(true);
         }
         return new Result(search.found, search.timedOut);
     }
 
-    private void level(boolean ordered) {
-        String suffix = ordered ? part.order.suffix() : "";
+    private void searchClasses(boolean ordered) {
+        String suffix = ordered ? subgraph.order.suffix() : "";
         if (!implied.contains("G0" + suffix)) {
-            lookFor(
-                    new Subgraph.View(part, DependencyGraph.WW, Subgraph.RwRule.NEVER, ordered),
+            findCycle(
+                    new Subgraph.View(subgraph, DependencyGraph.WW, Subgraph.RwRule.NEVER, ordered),
                     false,
                     Subgraph.RwRule.NEVER);
         }
         if (!implied.contains("G1c" + suffix)) {
-            lookFor(new Subgraph.View(part, DATA, Subgraph.RwRule.NEVER, ordered), false, Subgraph.RwRule.NEVER);
+            findCycle(new Subgraph.View(subgraph, DATA, Subgraph.RwRule.NEVER, ordered), false, Subgraph.RwRule.NEVER);
         }
-        Subgraph.View apart = new Subgraph.View(part, DATA, Subgraph.RwRule.APART, ordered);
+        Subgraph.View nonadjacent = new Subgraph.View(subgraph, DATA, Subgraph.RwRule.NONADJACENT, ordered);
         if (!implied.contains("G-single-item" + suffix)) {
-            lookFor(apart, true, Subgraph.RwRule.NEVER);
+            findCycle(nonadjacent, true, Subgraph.RwRule.NEVER);
         }
         if (!implied.contains("G-nonadjacent-item" + suffix)) {
-            lookFor(apart, true, Subgraph.RwRule.APART);
+            findCycle(nonadjacent, true, Subgraph.RwRule.NONADJACENT);
         }
         if (!implied.contains("G2-item" + suffix)) {
-            lookFor(new Subgraph.View(part, DATA, Subgraph.RwRule.ANY, ordered), true, Subgraph.RwRule.ANY);
+            findCycle(new Subgraph.View(subgraph, DATA, Subgraph.RwRule.ANY, ordered), true, Subgraph.RwRule.ANY);
         }
     }
 
@@ -114,27 +114,27 @@ final class CycleSearch {
      * Finds a short cycle in a view.
      *
      * @param antiDependencyFirst whether the cycle must start with an anti-dependency
-     * @param thereafter where the rest of the cycle may use anti-dependencies
+     * @param laterRule where the rest of the cycle may use anti-dependencies
      */
-    private void lookFor(Subgraph.View within, boolean antiDependencyFirst, Subgraph.RwRule thereafter) {
-        view = within;
-        components = Components.of(within, meter);
-        ruleOnTheWay = thereafter;
+    private void findCycle(Subgraph.View searchView, boolean antiDependencyFirst, Subgraph.RwRule laterRule) {
+        view = searchView;
+        components = Components.of(searchView, meter);
+        rwRule = laterRule;
         int[] sizes = components.sizes();
         List<Edge> best = null;
         steps = 0;
-        for (int u = 0; u < part.transactions && (best == null || best.size() > 2); u++) {
+        for (int u = 0; u < subgraph.transactions && (best == null || best.size() > 2); u++) {
             if (sizes[components.of(2 * u)] < 2 || (antiDependencyFirst && !startsWithAntiDependency(u))) {
                 continue;
             }
-            if (steps > patience || (best != null && steps > STEPS_TO_IMPROVE)) {
+            if (steps > maxSteps || (best != null && steps > STEPS_TO_IMPROVE)) {
                 timedOut |= best == null;
                 break;
             }
             long before = steps;
             List<Edge> walk = walk(u, antiDependencyFirst, best == null ? Integer.MAX_VALUE : best.size() - 1);
             meter.work((int) Math.min(steps - before + 1, Integer.MAX_VALUE >> 1));
-            if (walk != null && thereafter == Subgraph.RwRule.APART) {
+            if (walk != null && laterRule == Subgraph.RwRule.NONADJACENT) {
                 walk = DependencyCycle.withoutRepeats(walk);
             }
             if (walk != null && (best == null || walk.size() < best.size())) {
@@ -149,7 +149,7 @@ final class CycleSearch {
     private void keep(List<Edge> local) {
         List<Edge> global = new ArrayList<>();
         for (Edge step : local) {
-            global.add(new Edge(part.member[step.from()], part.member[step.to()], step.why()));
+            global.add(new Edge(subgraph.member[step.from()], subgraph.member[step.to()], step.type()));
         }
         DependencyCycle cycle = DependencyCycle.of(global);
         if (implied.contains(cycle.anomaly())) {
@@ -160,8 +160,8 @@ final class CycleSearch {
     }
 
     private boolean startsWithAntiDependency(int u) {
-        for (int slot = part.start[u]; slot < part.start[u + 1]; slot++) {
-            if (Subgraph.View.antiDependency(part.kinds[slot])) {
+        for (int slot = subgraph.start[u]; slot < subgraph.start[u + 1]; slot++) {
+            if (Subgraph.View.antiDependency(subgraph.kinds[slot])) {
                 int next = view.next(2 * u, slot);
                 if (next != Digraph.HIDDEN && components.of(next) == components.of(2 * u)) {
                     return true;
@@ -174,39 +174,39 @@ final class CycleSearch {
     /**
      * Searches breadth-first for a closed walk from {@code u} of at most {@code longest} edges; null if none exists.
      */
-    private @Nullable List<Edge> walk(int u, boolean antiDependencyFirst, int longest) {
+    private @Nullable List<Edge> walk(int u, boolean antiDependencyFirst, int maxLength) {
         stamp++;
         queue.clear();
         goal = 2 * u;
         depth[goal] = 0;
-        if (longest < 2) {
+        if (maxLength < 2) {
             return null;
         }
-        boolean arrived = antiDependencyFirst ? antiDependencies(goal, view.rule()) : all(goal);
+        boolean arrived = antiDependencyFirst ? antiDependencies(goal, view.rule()) : expand(goal);
         for (int next = 0; !arrived && next < queue.size(); next++) {
             int node = queue.get(next);
-            if (depth[node] + 1 > longest) {
+            if (depth[node] + 1 > maxLength) {
                 return null;
             }
-            arrived = all(node);
+            arrived = expand(node);
         }
         return arrived ? trace() : null;
     }
 
-    private boolean all(int node) {
+    private boolean expand(int node) {
         int v = node >> 1;
-        for (int slot = part.start[v]; slot < part.start[v + 1]; slot++) {
+        for (int slot = subgraph.start[v]; slot < subgraph.start[v + 1]; slot++) {
             steps++;
-            int data = part.kinds[slot] & view.data();
+            int data = subgraph.kinds[slot] & view.data();
             if (data != 0) {
-                Edge.Why why = (data & DependencyGraph.WW) != 0 ? Edge.Why.WW : Edge.Why.WR;
-                if (reach(2 * part.target[slot], node, why)) {
+                Edge.Type type = (data & DependencyGraph.WW) != 0 ? Edge.Type.WW : Edge.Type.WR;
+                if (reach(2 * subgraph.target[slot], node, type)) {
                     return true;
                 }
             }
         }
-        if (ruleOnTheWay == Subgraph.RwRule.ANY || (ruleOnTheWay == Subgraph.RwRule.APART && (node & 1) == 0)) {
-            if (antiDependencies(node, ruleOnTheWay)) {
+        if (rwRule == Subgraph.RwRule.ANY || (rwRule == Subgraph.RwRule.NONADJACENT && (node & 1) == 0)) {
+            if (antiDependencies(node, rwRule)) {
                 return true;
             }
         }
@@ -216,9 +216,10 @@ final class CycleSearch {
     private boolean antiDependencies(int node, Subgraph.RwRule rule) {
         int v = node >> 1;
         int layer = rule == Subgraph.RwRule.ANY ? 0 : 1;
-        for (int slot = part.start[v]; slot < part.start[v + 1]; slot++) {
+        for (int slot = subgraph.start[v]; slot < subgraph.start[v + 1]; slot++) {
             steps++;
-            if (Subgraph.View.antiDependency(part.kinds[slot]) && reachThroughHubs(part.target[slot], layer, node)) {
+            if (Subgraph.View.antiDependency(subgraph.kinds[slot])
+                    && reachThroughHubs(subgraph.target[slot], layer, node)) {
                 return true;
             }
         }
@@ -226,8 +227,8 @@ final class CycleSearch {
     }
 
     private boolean reachThroughHubs(int target, int layer, int from) {
-        if (!part.hub(target)) {
-            return reach(2 * target + layer, from, Edge.Why.RW);
+        if (!subgraph.hub(target)) {
+            return reach(2 * target + layer, from, Edge.Type.RW);
         }
         hubs.clear();
         hubs.add(target);
@@ -237,12 +238,12 @@ final class CycleSearch {
                 continue;
             }
             seen[2 * hub + layer] = stamp;
-            for (int slot = part.start[hub]; slot < part.start[hub + 1]; slot++) {
+            for (int slot = subgraph.start[hub]; slot < subgraph.start[hub + 1]; slot++) {
                 steps++;
-                int next = part.target[slot];
-                if (part.hub(next)) {
+                int next = subgraph.target[slot];
+                if (subgraph.hub(next)) {
                     hubs.add(next);
-                } else if (directlyLater(from, next) && reach(2 * next + layer, from, Edge.Why.RW)) {
+                } else if (directlyLater(from, next) && reach(2 * next + layer, from, Edge.Type.RW)) {
                     return true;
                 }
             }
@@ -251,32 +252,32 @@ final class CycleSearch {
     }
 
     private boolean directlyLater(int from, int next) {
-        return (part.kinds(from >> 1, next) & DATA) == 0;
+        return (subgraph.kinds(from >> 1, next) & DATA) == 0;
     }
 
     private boolean ordered(int node) {
         int v = node >> 1;
-        int end = part.rowEnd[v];
+        int end = subgraph.rowEnd[v];
         if (coveredAt[end] != stamp) {
             coveredAt[end] = stamp;
             covered[end] = end;
         }
-        Edge.Why why = part.order == Order.PROCESS ? Edge.Why.PROCESS : Edge.Why.REALTIME;
-        for (int place = part.follows[v]; place < covered[end]; place++) {
+        Edge.Type type = subgraph.order == Order.PROCESS ? Edge.Type.PROCESS : Edge.Type.REALTIME;
+        for (int index = subgraph.firstSuccessor[v]; index < covered[end]; index++) {
             steps++;
-            if (reach(2 * part.row[place], node, why)) {
+            if (reach(2 * subgraph.row[index], node, type)) {
                 return true;
             }
         }
-        covered[end] = Math.min(covered[end], part.follows[v]);
+        covered[end] = Math.min(covered[end], subgraph.firstSuccessor[v]);
         return false;
     }
 
     /** Enqueues a node if it is unvisited and in the goal's component. Returns whether it is the goal. */
-    private boolean reach(int node, int from, Edge.Why why) {
+    private boolean reach(int node, int from, Edge.Type type) {
         if (node == goal) {
             parent[node] = from;
-            via[node] = why;
+            via[node] = type;
             return true;
         }
         if (seen[node] == stamp || components.of(node) != components.of(goal)) {
@@ -284,7 +285,7 @@ final class CycleSearch {
         }
         seen[node] = stamp;
         parent[node] = from;
-        via[node] = why;
+        via[node] = type;
         depth[node] = depth[from] + 1;
         queue.add(node);
         return false;

@@ -32,31 +32,31 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
     }
 
     private static String dataClass(List<Edge> steps) {
-        int antiDependencies = count(steps, Edge.Why.RW);
+        int antiDependencies = count(steps, Edge.Type.RW);
         if (antiDependencies == 1) {
             return "G-single-item";
         }
         if (antiDependencies > 1) {
-            return antiDependenciesMeet(steps) ? "G2-item" : "G-nonadjacent-item";
+            return hasAdjacentAntiDependencies(steps) ? "G2-item" : "G-nonadjacent-item";
         }
-        return count(steps, Edge.Why.WR) > 0 ? "G1c" : "G0";
+        return count(steps, Edge.Type.WR) > 0 ? "G1c" : "G0";
     }
 
     private static Order orderOf(List<Edge> steps) {
-        if (count(steps, Edge.Why.REALTIME) > 0) {
+        if (count(steps, Edge.Type.REALTIME) > 0) {
             return Order.REALTIME;
         }
-        return count(steps, Edge.Why.PROCESS) > 0 ? Order.PROCESS : Order.NONE;
+        return count(steps, Edge.Type.PROCESS) > 0 ? Order.PROCESS : Order.NONE;
     }
 
-    private static int count(List<Edge> steps, Edge.Why why) {
-        return (int) steps.stream().filter(step -> step.why() == why).count();
+    private static int count(List<Edge> steps, Edge.Type type) {
+        return (int) steps.stream().filter(step -> step.type() == type).count();
     }
 
-    private static boolean antiDependenciesMeet(List<Edge> steps) {
+    private static boolean hasAdjacentAntiDependencies(List<Edge> steps) {
         for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i).why() == Edge.Why.RW
-                    && steps.get((i + 1) % steps.size()).why() == Edge.Why.RW) {
+            if (steps.get(i).type() == Edge.Type.RW
+                    && steps.get((i + 1) % steps.size()).type() == Edge.Type.RW) {
                 return true;
             }
         }
@@ -72,11 +72,11 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
     static List<Edge> withoutRepeats(List<Edge> walk) {
         List<Edge> rest = new ArrayList<>(walk);
         while (true) {
-            Map<Integer, Integer> placeOf = new HashMap<>();
+            Map<Integer, Integer> indexOf = new HashMap<>();
             int first = -1;
             int second = -1;
             for (int i = 0; i < rest.size() && first < 0; i++) {
-                Integer before = placeOf.put(rest.get(i).from(), i);
+                Integer before = indexOf.put(rest.get(i).from(), i);
                 if (before != null) {
                     first = before;
                     second = i;
@@ -88,10 +88,10 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
             List<Edge> inner = new ArrayList<>(rest.subList(first, second));
             List<Edge> outer = new ArrayList<>(rest.subList(second, rest.size()));
             outer.addAll(rest.subList(0, first));
-            boolean innerFits = !antiDependenciesMeet(inner);
-            boolean innerTells = count(inner, Edge.Why.RW) > 0;
-            boolean outerTells = !antiDependenciesMeet(outer) && count(outer, Edge.Why.RW) > 0;
-            rest = innerFits && (innerTells || !outerTells) ? inner : outer;
+            boolean innerNonadjacent = !hasAdjacentAntiDependencies(inner);
+            boolean innerHasRw = count(inner, Edge.Type.RW) > 0;
+            boolean outerQualifies = !hasAdjacentAntiDependencies(outer) && count(outer, Edge.Type.RW) > 0;
+            rest = innerNonadjacent && (innerHasRw || !outerQualifies) ? inner : outer;
         }
     }
 
@@ -100,15 +100,15 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
      *
      * @param from the earlier transaction
      * @param to the later transaction
-     * @param why the type of dependency
+     * @param type the type of dependency
      */
-    record Edge(int from, int to, Why why) {
+    record Edge(int from, int to, Type type) {
         Edge {
-            Objects.requireNonNull(why, "why");
+            Objects.requireNonNull(type, "type");
         }
 
         /** The type of a dependency. */
-        enum Why {
+        enum Type {
             /** Write dependency. */
             WW,
             /** Read dependency. */

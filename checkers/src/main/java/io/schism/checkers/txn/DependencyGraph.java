@@ -14,7 +14,7 @@ import java.util.Map;
  * @param vertices the number of vertices, including hubs
  * @param start the first edge of each vertex
  * @param target the target of each edge
- * @param kind the type of each edge: {@link #WW}, {@link #WR}, {@link #RW} or {@link #ON}
+ * @param kind the type of each edge: {@link #WW}, {@link #WR}, {@link #RW} or {@link #FROM_HUB}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record DependencyGraph(int transactions, int vertices, int[] start, int[] target, byte[] kind) {
@@ -25,7 +25,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
     /** Anti-dependency: the target overwrote a version that the source read. */
     static final byte RW = 4;
     /** An edge out of a hub. It continues the edge that entered the hub. */
-    static final byte ON = 8;
+    static final byte FROM_HUB = 8;
 
     /** Collects edges. Transactions have the lowest vertex numbers, followed by hubs. */
     static final class Builder {
@@ -49,11 +49,11 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
                 return;
             }
             if (size == from.length) {
-                int room = size + (size >> 1);
-                meter.occupy((room - size) * 9L);
-                from = Arrays.copyOf(from, room);
-                to = Arrays.copyOf(to, room);
-                kind = Arrays.copyOf(kind, room);
+                int capacity = size + (size >> 1);
+                meter.allocate((capacity - size) * 9L);
+                from = Arrays.copyOf(from, capacity);
+                to = Arrays.copyOf(to, capacity);
+                kind = Arrays.copyOf(kind, capacity);
             }
             from[size] = source;
             to[size] = target;
@@ -72,11 +72,11 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
          * in the list, and one for those after it.
          *
          * @param writers must not contain duplicates, or a reader could reach itself
-         * @param direct the maximum number of pairs that get direct edges; above it, the number of edges is linear in
+         * @param maxDirectEdges the maximum number of pairs that get direct edges; above it, the number of edges is linear in
          *     the number of readers and writers
          */
-        void join(IntList readers, IntList writers, int direct) {
-            if ((long) readers.size() * writers.size() <= direct) {
+        void addAntiDependencies(IntList readers, IntList writers, int maxDirectEdges) {
+            if ((long) readers.size() * writers.size() <= maxDirectEdges) {
                 for (int i = 0; i < readers.size(); i++) {
                     for (int j = 0; j < writers.size(); j++) {
                         add(readers.get(i), writers.get(j), RW);
@@ -84,31 +84,31 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
                 }
                 return;
             }
-            Map<Integer, Integer> places = new HashMap<>();
+            Map<Integer, Integer> indices = new HashMap<>();
             for (int i = 0; i < writers.size(); i++) {
-                places.put(writers.get(i), i);
+                indices.put(writers.get(i), i);
             }
             int all = -1;
             int[] before = {};
-            int[] behind = {};
+            int[] after = {};
             for (int i = 0; i < readers.size(); i++) {
                 int reader = readers.get(i);
-                Integer place = places.get(reader);
-                if (place == null) {
+                Integer index = indices.get(reader);
+                if (index == null) {
                     all = all < 0 ? hubOfAll(writers) : all;
                     add(reader, all, RW);
                     continue;
                 }
                 if (before.length == 0) {
                     before = chain(writers, 1);
-                    behind = chain(writers, -1);
+                    after = chain(writers, -1);
                 }
-                int first = place;
+                int first = index;
                 if (first > 0) {
                     add(reader, before[first - 1], RW);
                 }
                 if (first + 1 < writers.size()) {
-                    add(reader, behind[first + 1], RW);
+                    add(reader, after[first + 1], RW);
                 }
             }
         }
@@ -116,7 +116,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
         private int hubOfAll(IntList writers) {
             int hub = hub();
             for (int i = 0; i < writers.size(); i++) {
-                add(hub, writers.get(i), ON);
+                add(hub, writers.get(i), FROM_HUB);
             }
             return hub;
         }
@@ -128,16 +128,16 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
             int start = direction > 0 ? 0 : size - 1;
             for (int i = start; i >= 0 && i < size; i += direction) {
                 hubs[i] = hub();
-                add(hubs[i], writers.get(i), ON);
+                add(hubs[i], writers.get(i), FROM_HUB);
                 if (i != start) {
-                    add(hubs[i], hubs[i - direction], ON);
+                    add(hubs[i], hubs[i - direction], FROM_HUB);
                 }
             }
             return hubs;
         }
 
         DependencyGraph graph() {
-            meter.occupy(vertices * 4L + size * 5L);
+            meter.allocate(vertices * 4L + size * 5L);
             int[] start = new int[vertices + 1];
             for (int i = 0; i < size; i++) {
                 start[from[i] + 1]++;

@@ -191,8 +191,8 @@ public final class IsolationOptions {
         }
 
         /** Sets the threshold for hubs, so that tests can exercise them with small histories. */
-        Builder directEdges(int most) {
-            directEdges = most;
+        Builder directEdges(int limit) {
+            directEdges = limit;
             return this;
         }
 
@@ -200,11 +200,11 @@ public final class IsolationOptions {
             return new IsolationOptions(this);
         }
 
-        private static Set<String> known(String what, Set<String> known, String... names) {
+        private static Set<String> known(String kind, Set<String> known, String... names) {
             for (String name : names) {
                 if (!known.contains(name)) {
                     throw new IllegalArgumentException(
-                            "unknown " + what + " \"" + name + "\"; use one of " + String.join(", ", known));
+                            "unknown " + kind + " \"" + name + "\"; use one of " + String.join(", ", known));
                 }
             }
             return new TreeSet<>(List.of(names));

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  */
 final class Lattice {
     /** Maps each anomaly to the anomalies that it implies. */
-    private static final Map<String, List<String>> ALSO = parse("""
+    private static final Map<String, List<String>> IMPLIES = parse("""
             G0 > G1c G0-process
             G0-process > G1c-process G0-realtime
             G0-realtime > G1c-realtime
@@ -144,10 +144,10 @@ final class Lattice {
             strong-read-committed > strong-PL-2
             """);
 
-    private static final Map<String, List<String>> ALREADY = reversed(ALSO);
+    private static final Map<String, List<String>> IMPLIED_BY = reversed(IMPLIES);
     private static final Map<String, List<String>> INCLUDED_IN = reversed(INCLUDES);
     private static final Map<String, List<String>> FORBIDDEN_BY = reversed(FORBIDS);
-    private static final Map<String, String> FRIENDLY = friendly();
+    private static final Map<String, String> COMMON_NAMES = commonNames();
 
     private Lattice() {}
 
@@ -161,19 +161,19 @@ final class Lattice {
 
     /** Returns all anomaly names. */
     static Set<String> anomalies() {
-        Set<String> all = nodes(ALSO);
+        Set<String> all = nodes(IMPLIES);
         FORBIDS.values().forEach(all::addAll);
         return all;
     }
 
     /** Returns these anomalies and all anomalies that they imply. */
     static Set<String> impliedBy(Collection<String> anomalies) {
-        return reachable(ALSO, anomalies);
+        return reachable(IMPLIES, anomalies);
     }
 
     /** Returns these anomalies and all anomalies that imply one of them. */
     static Set<String> implying(Collection<String> anomalies) {
-        return reachable(ALREADY, anomalies);
+        return reachable(IMPLIED_BY, anomalies);
     }
 
     /** Returns the anomalies that at least one of these models forbids. */
@@ -209,18 +209,18 @@ final class Lattice {
 
     /** Returns the boundary for some anomalies together with models that are known to be violated. */
     static Boundary boundary(Collection<String> anomalies, Collection<String> violatedModels) {
-        Set<String> broken = canonical(violatedModels);
+        Set<String> violated = canonical(violatedModels);
         for (String anomaly : impliedBy(anomalies)) {
-            broken.addAll(FORBIDDEN_BY.getOrDefault(anomaly, List.of()));
+            violated.addAll(FORBIDDEN_BY.getOrDefault(anomaly, List.of()));
         }
-        Set<String> impossible = reachable(INCLUDED_IN, broken);
+        Set<String> impossible = reachable(INCLUDED_IN, violated);
         Set<String> not = new TreeSet<>();
         Set<String> alsoNot = new TreeSet<>();
         for (String model : impossible) {
             Set<String> weaker = reachable(INCLUDES, Set.of(model));
             weaker.remove(model);
             boolean weakest = weaker.stream().noneMatch(impossible::contains);
-            (weakest ? not : alsoNot).add(FRIENDLY.getOrDefault(model, model));
+            (weakest ? not : alsoNot).add(COMMON_NAMES.getOrDefault(model, model));
         }
         return new Boundary(List.copyOf(not), List.copyOf(alsoNot));
     }
@@ -233,10 +233,10 @@ final class Lattice {
         return canonical;
     }
 
-    private static Map<String, String> friendly() {
-        Map<String, String> friendly = new HashMap<>();
-        NAMES.forEach((name, canonical) -> friendly.put(canonical.get(0), name));
-        return friendly;
+    private static Map<String, String> commonNames() {
+        Map<String, String> commonNames = new HashMap<>();
+        NAMES.forEach((name, canonical) -> commonNames.put(canonical.get(0), name));
+        return commonNames;
     }
 
     private static Set<String> reachable(Map<String, List<String>> graph, Collection<String> from) {
@@ -278,9 +278,9 @@ final class Lattice {
         return reversed;
     }
 
-    private static List<String> joined(List<String> some, List<String> more) {
-        List<String> all = new ArrayList<>(some);
-        all.addAll(more);
+    private static List<String> joined(List<String> first, List<String> second) {
+        List<String> all = new ArrayList<>(first);
+        all.addAll(second);
         return all;
     }
 }

@@ -2,11 +2,11 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.List;
@@ -50,32 +50,32 @@ public final class ListAppend implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         try {
-            return judge(history, BudgetMeter.start(budget));
-        } catch (UnusableHistoryException | SpentException cause) {
+            return analyze(history, BudgetMeter.start(budget));
+        } catch (UnusableHistoryException | BudgetExceededException cause) {
             return CheckResult.unknown(name(), String.valueOf(cause.getMessage()));
         }
     }
 
-    private CheckResult judge(History history, BudgetMeter meter) {
+    private CheckResult analyze(History history, BudgetMeter meter) {
         Codes codes = new Codes();
-        AppendDialect dialect = new AppendDialect(codes);
-        TransactionTable transactions = TransactionReader.read(history, dialect, codes, meter);
-        Transcript transcript = new Transcript(transactions);
+        AppendSemantics semantics = new AppendSemantics(codes);
+        TransactionTable transactions = TransactionReader.read(history, semantics, codes, meter);
+        TransactionFormatter formatter = new TransactionFormatter(transactions);
         Anomalies anomalies = new Anomalies(name(), options);
         DependencyGraph.Builder edges = new DependencyGraph.Builder(transactions.count(), meter);
         AppendAnalysis analysis =
-                new AppendAnalysis(transactions, dialect, transcript, anomalies, edges, options, meter);
+                new AppendAnalysis(transactions, semantics, formatter, anomalies, edges, options, meter);
         // Unobserved appends can follow any topological order, so an acyclic graph already proves serializability.
         List<IsolationLevel> levels = options.levels().stream()
                 .filter(level -> level.rule() != IsolationLevel.Rule.SERIAL)
                 .toList();
-        return anomalies.judge(
-                transcript,
+        return anomalies.check(
+                formatter,
                 analysis::run,
                 edges,
-                new AppendEvidence.Explanations(transcript, dialect, analysis),
+                new AppendEvidence.Explanations(formatter, semantics, analysis),
                 new VersionOrderSearch(
-                        transcript, levels, () -> Observations.of(transcript, analysis.chains(), true, meter)),
+                        formatter, levels, () -> Observations.of(formatter, analysis.chains(), true, meter)),
                 Map::of,
                 meter);
     }

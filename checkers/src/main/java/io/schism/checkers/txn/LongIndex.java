@@ -3,7 +3,7 @@ package io.schism.checkers.txn;
 import java.util.Arrays;
 
 /**
- * An open-addressing hash map from long to int. {@link #begin} clears it in constant time, so one instance can be
+ * An open-addressing hash map from long to int. {@link #reset} clears it in constant time, so one instance can be
  * reused for every key of a history, and the table of a small key stays in the CPU cache.
  */
 final class LongIndex {
@@ -18,7 +18,7 @@ final class LongIndex {
     private int size;
 
     /** Clears the map and sizes it for this many entries. */
-    void begin(int entries) {
+    void reset(int entries) {
         int capacity = Integer.highestOneBit(Math.max(8, entries) * 2 - 1) * 2;
         if (capacity > keys.length) {
             allocate(capacity);

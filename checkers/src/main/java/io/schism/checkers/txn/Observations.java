@@ -1,7 +1,7 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,9 +37,9 @@ record Observations(
     record Chain(int key, int[] writers, String basis, int... witnesses) {}
 
     /** Collects the observations of a history that has no aborted, intermediate or unwritten reads. */
-    static Observations of(Transcript transcript, List<Chain> chains, boolean lists, BudgetMeter meter) {
-        TransactionTable table = transcript.transactions();
-        meter.occupy(table.key().length * 8L + table.count() * 8L);
+    static Observations of(TransactionFormatter formatter, List<Chain> chains, boolean lists, BudgetMeter meter) {
+        TransactionTable table = formatter.transactions();
+        meter.allocate(table.key().length * 8L + table.count() * 8L);
         int[] source = new int[table.key().length];
         int[] readBy = new int[table.count()];
         Arrays.fill(source, NONE);
@@ -49,7 +49,7 @@ record Observations(
         for (int key = 0; key < table.codes().keyCount(); key++) {
             int[] mops = Arrays.copyOfRange(byKey.mops(), byKey.start()[key], byKey.start()[key + 1]);
             meter.work(mops.length);
-            writers.begin(mops.length);
+            writers.reset(mops.length);
             for (int mop : mops) {
                 if (table.kind()[mop] == TransactionTable.WRITE) {
                     writers.put(table.value()[mop], table.owner()[mop]);
@@ -63,7 +63,7 @@ record Observations(
                 } else if (table.kind()[mop] == TransactionTable.READ && (lists || lastWriter != owner)) {
                     int writer = writers.get(table.value()[mop]);
                     if (writer == owner && lists) {
-                        writer = lastOtherAppender(transcript, mop, writers);
+                        writer = lastOtherAppender(formatter, mop, writers);
                     }
                     if (writer == LongIndex.ABSENT) {
                         source[mop] = INITIAL;
@@ -81,14 +81,14 @@ record Observations(
             }
         }
         int[] committed = IntStream.range(0, table.count())
-                .filter(t -> table.ok(t) || (table.possible(t) && readBy[t] != NONE))
+                .filter(t -> table.ok(t) || (table.mayHaveCommitted(t) && readBy[t] != NONE))
                 .toArray();
         return new Observations(table, committed, source, readBy, chains, lists);
     }
 
-    private static int lastOtherAppender(Transcript transcript, int mop, LongIndex writers) {
-        TransactionTable table = transcript.transactions();
-        List<?> list = transcript.valueOf(mop) instanceof List<?> read ? read : List.of();
+    private static int lastOtherAppender(TransactionFormatter formatter, int mop, LongIndex writers) {
+        TransactionTable table = formatter.transactions();
+        List<?> list = formatter.valueOf(mop) instanceof List<?> read ? read : List.of();
         for (int i = list.size() - 1; i >= 0; i--) {
             int writer = writers.get(table.codes().code(list.get(i)));
             if (writer != table.owner()[mop]) {
@@ -102,16 +102,16 @@ record Observations(
      * Restricts the observations to some members. Reads from other transactions are then ignored, so a version order of
      * the whole is also one of the part.
      */
-    Observations restrictedTo(int[] some) {
+    Observations restrictedTo(int[] subset) {
         List<Chain> kept = new ArrayList<>();
         for (Chain chain : chains) {
             int[] writers = Arrays.stream(chain.writers())
-                    .filter(writer -> Arrays.binarySearch(some, writer) >= 0)
+                    .filter(writer -> Arrays.binarySearch(subset, writer) >= 0)
                     .toArray();
             if (writers.length > 1) {
                 kept.add(new Chain(chain.key(), writers, chain.basis(), chain.witnesses()));
             }
         }
-        return new Observations(table, some, source, readBy, kept, lists);
+        return new Observations(table, subset, source, readBy, kept, lists);
     }
 }

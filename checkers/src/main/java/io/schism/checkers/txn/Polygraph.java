@@ -77,7 +77,7 @@ final class Polygraph {
         lower.add(0);
         higher.add(0);
         known = knownEdges();
-        meter.occupy(known.size() * 40L);
+        meter.allocate(known.size() * 40L);
         order = new TopologicalOrder(guess(), meter);
     }
 
@@ -157,7 +157,7 @@ final class Polygraph {
         }
         DependencyGraph.Builder graph = new DependencyGraph.Builder(deadline.length, meter);
         for (Dependency edge : known) {
-            graph.add(source(edge), target(edge), DependencyGraph.ON);
+            graph.add(source(edge), target(edge), DependencyGraph.FROM_HUB);
         }
         return TopologicalOrder.guess(
                 graph.graph(), deadline, v -> v >= firstInvocation || accesses.readOnly(v % count), meter);
@@ -192,7 +192,7 @@ final class Polygraph {
         long pair = ((long) low << 32) | high;
         int variable = variables.get(pair);
         if (variable == LongIndex.ABSENT) {
-            meter.occupy(128);
+            meter.allocate(128);
             variable = lower.size();
             variables.put(pair, variable);
             lower.add(low);

@@ -2,7 +2,7 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.VersionSource.VersionEdges;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegisterAnalysis {
     private final TransactionTable transactions;
-    private final RwRegister.Registers dialect;
+    private final RwRegister.RegisterSemantics semantics;
     private final RegisterEvidence evidence;
     private final Anomalies anomalies;
     private final DependencyGraph.Builder edges;
@@ -40,21 +40,21 @@ final class RegisterAnalysis {
 
     RegisterAnalysis(
             TransactionTable transactions,
-            RwRegister.Registers dialect,
-            Transcript transcript,
+            RwRegister.RegisterSemantics semantics,
+            TransactionFormatter formatter,
             Anomalies anomalies,
             DependencyGraph.Builder edges,
             IsolationOptions options,
             BudgetMeter meter) {
         this.transactions = transactions;
-        this.dialect = dialect;
-        this.evidence = new RegisterEvidence(transcript);
+        this.semantics = semantics;
+        this.evidence = new RegisterEvidence(formatter);
         this.anomalies = anomalies;
         this.edges = edges;
         this.options = options;
         this.meter = meter;
         this.initial = options.initialCode(transactions.codes());
-        this.key = new RegisterKey(transactions, transcript, initial);
+        this.key = new RegisterKey(transactions, formatter, initial);
         this.keys = transactions.codes().keyCount();
         this.known = new VersionEdges[keys];
         Arrays.fill(known, VersionEdges.NONE);
@@ -62,10 +62,10 @@ final class RegisterAnalysis {
 
     /** Adds the dependency edges and reports the non-cycle anomalies. */
     void run() {
-        for (RwRegister.Registers.Misread misread : dialect.misreads()) {
-            anomalies.add("internal", () -> evidence.misread(misread));
+        for (RwRegister.RegisterSemantics.InternalAnomaly anomaly : semantics.internalAnomalies()) {
+            anomalies.add("internal", () -> evidence.internalAnomaly(anomaly));
         }
-        List<VersionSource> asked = asked();
+        List<VersionSource> requestedSources = requestedSources();
         for (int k = 0; k < keys; k++) {
             key.load(k);
             meter.work(key.to() - key.from());
@@ -78,7 +78,7 @@ final class RegisterAnalysis {
                 preloaded.set(k);
             }
         }
-        for (VersionSource source : asked) {
+        for (VersionSource source : requestedSources) {
             order(source);
         }
         preloaded.stream().forEach(k -> {
@@ -95,21 +95,21 @@ final class RegisterAnalysis {
         }
     }
 
-    private List<VersionSource> asked() {
-        List<VersionSource> asked = new ArrayList<>();
+    private List<VersionSource> requestedSources() {
+        List<VersionSource> requestedSources = new ArrayList<>();
         if (!options.transactionOrder().isEmpty()) {
-            asked.add(VersionSource.TRANSACTION_ORDER);
+            requestedSources.add(VersionSource.TRANSACTION_ORDER);
         }
         if (options.writesFollowReads()) {
-            asked.add(VersionSource.WRITES_FOLLOW_READS);
+            requestedSources.add(VersionSource.WRITES_FOLLOW_READS);
         }
         if (options.sequentialKeys()) {
-            asked.add(VersionSource.SEQUENTIAL);
+            requestedSources.add(VersionSource.SEQUENTIAL);
         }
         if (options.linearizableKeys()) {
-            asked.add(VersionSource.LINEARIZABLE);
+            requestedSources.add(VersionSource.LINEARIZABLE);
         }
-        return asked;
+        return requestedSources;
     }
 
     /** Returns the known order of a key's versions, apart from the initial version coming first. */
@@ -127,7 +127,7 @@ final class RegisterAnalysis {
             long[] pairs = known[k].pairs();
             if (pairs.length > 0) {
                 key.load(k);
-                meter.occupy(pairs.length * 80L);
+                meter.allocate(pairs.length * 80L);
             }
             for (int i = 0; i < pairs.length; i++) {
                 int[] pair = {
@@ -169,7 +169,7 @@ final class RegisterAnalysis {
             int reader = transactions.owner()[mop];
             if (writer == RegisterKey.NONE) {
                 unwritten = true;
-            } else if (!transactions.possible(writer)) {
+            } else if (!transactions.mayHaveCommitted(writer)) {
                 anomalies.add(
                         "G1a",
                         () -> evidence.badRead("G1a", mop, writer, "which was written by the failed transaction T1"));
@@ -216,11 +216,11 @@ final class RegisterAnalysis {
     }
 
     private void readDependencies() {
-        for (int touch = 0; touch < key.touches; touch++) {
-            if (key.seen[touch] > 0) {
-                int writer = key.finalWriter(key.seen[touch]);
+        for (int access = 0; access < key.accesses; access++) {
+            if (key.readVersion[access] > 0) {
+                int writer = key.finalWriter(key.readVersion[access]);
                 if (writer != RegisterKey.NONE) {
-                    edges.add(writer, key.who[touch], DependencyGraph.WR);
+                    edges.add(writer, key.transaction[access], DependencyGraph.WR);
                 }
             }
         }
@@ -230,25 +230,26 @@ final class RegisterAnalysis {
     private void fromInitial() {
         initialReaders.clear();
         writers.clear();
-        for (int touch = 0; touch < key.touches; touch++) {
-            if (key.seen[touch] == 0) {
-                initialReaders.add(key.who[touch]);
+        for (int access = 0; access < key.accesses; access++) {
+            if (key.readVersion[access] == 0) {
+                initialReaders.add(key.transaction[access]);
             }
-            if (key.left[touch] != RegisterKey.NONE && transactions.possible(key.who[touch])) {
-                writers.add(key.who[touch]);
+            if (key.writtenVersion[access] != RegisterKey.NONE
+                    && transactions.mayHaveCommitted(key.transaction[access])) {
+                writers.add(key.transaction[access]);
             }
         }
-        edges.join(initialReaders, writers, options.directEdges());
+        edges.addAntiDependencies(initialReaders, writers, options.directEdges());
     }
 
     /** Reports lost updates, and returns whether one of them is based on the initial version. */
     private boolean lostUpdates(int keyNumber) {
         int[] firstUpdater = new int[0];
-        for (int touch = 0; touch < key.touches; touch++) {
-            int version = key.seen[touch];
+        for (int access = 0; access < key.accesses; access++) {
+            int version = key.readVersion[access];
             if (version == RegisterKey.NONE
-                    || key.left[touch] == RegisterKey.NONE
-                    || !transactions.ok(key.who[touch])) {
+                    || key.writtenVersion[access] == RegisterKey.NONE
+                    || !transactions.ok(key.transaction[access])) {
                 continue;
             }
             if (firstUpdater.length == 0) {
@@ -257,50 +258,50 @@ final class RegisterAnalysis {
             int first = firstUpdater[version];
             if (first > 0) {
                 int one = first - 1;
-                int other = key.who[touch];
+                int other = key.transaction[access];
                 long value = key.code[version];
                 firstUpdater[version] = -1;
                 anomalies.add("lost-update", () -> evidence.lostUpdate(keyNumber, value, one, other));
             } else if (first == 0) {
-                firstUpdater[version] = key.who[touch] + 1;
+                firstUpdater[version] = key.transaction[access] + 1;
             }
         }
         return firstUpdater.length > 0 && firstUpdater[0] < 0;
     }
 
     private void order(VersionSource source) {
-        VersionEdges[] more = new VersionEdges[keys];
+        VersionEdges[] extended = new VersionEdges[keys];
         boolean cyclic = false;
         for (int k = 0; k < keys; k++) {
             key.load(k);
-            VersionEdges told = source.edges(key, transactions, options.transactionOrder());
-            meter.work(key.touches + told.pairs().length);
-            if (told.pairs().length == 0) {
-                more[k] = known[k];
+            VersionEdges inferred = source.edges(key, transactions, options.transactionOrder());
+            meter.work(key.accesses + inferred.pairs().length);
+            if (inferred.pairs().length == 0) {
+                extended[k] = known[k];
                 continue;
             }
-            VersionEdges all = known[k].and(told);
-            more[k] = all;
-            meter.occupy(told.pairs().length * 16L);
+            VersionEdges all = known[k].union(inferred);
+            extended[k] = all;
+            meter.allocate(inferred.pairs().length * 16L);
             for (int[] cycle : new VersionEdges.VersionGraph(key.versions, all).cycles(meter)) {
                 cyclic = true;
                 preloaded.clear(k);
-                Evidence shown = evidence.cyclicVersions(k, key, source, cycle, all);
-                anomalies.add("cyclic-versions", () -> shown);
+                Evidence cycleEvidence = evidence.cyclicVersions(k, key, source, cycle, all);
+                anomalies.add("cyclic-versions", () -> cycleEvidence);
             }
         }
         if (!cyclic) {
-            System.arraycopy(more, 0, known, 0, keys);
+            System.arraycopy(extended, 0, known, 0, keys);
             sources.add(source);
         }
     }
 
     private void versionDependencies(VersionEdges order) {
         Map<Integer, IntList> readers = new HashMap<>();
-        for (int touch = 0; touch < key.touches; touch++) {
-            if (key.seen[touch] > 0) {
-                readers.computeIfAbsent(key.seen[touch], version -> new IntList(4))
-                        .add(key.who[touch]);
+        for (int access = 0; access < key.accesses; access++) {
+            if (key.readVersion[access] > 0) {
+                readers.computeIfAbsent(key.readVersion[access], version -> new IntList(4))
+                        .add(key.transaction[access]);
             }
         }
         for (long pair : order.pairs()) {
@@ -313,9 +314,9 @@ final class RegisterAnalysis {
             if (before != RegisterKey.NONE) {
                 edges.add(before, writer, DependencyGraph.WW);
             }
-            IntList those = readers.get(earlier);
-            for (int i = 0; those != null && i < those.size(); i++) {
-                edges.add(those.get(i), writer, DependencyGraph.RW);
+            IntList earlierReaders = readers.get(earlier);
+            for (int i = 0; earlierReaders != null && i < earlierReaders.size(); i++) {
+                edges.add(earlierReaders.get(i), writer, DependencyGraph.RW);
             }
         }
     }

@@ -2,7 +2,7 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.Evidence;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.VersionSource.VersionEdges;
@@ -15,20 +15,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the evidence for register anomalies other than dependency cycles. */
 final class RegisterEvidence {
-    private static final String WAS_FIRST = " is the initial value";
+    private static final String IS_INITIAL = " is the initial value";
 
     private final TransactionTable transactions;
-    private final Transcript transcript;
+    private final TransactionFormatter formatter;
     private final AnomalyEvidence evidence;
 
-    RegisterEvidence(Transcript transcript) {
-        this.transactions = transcript.transactions();
-        this.transcript = transcript;
-        this.evidence = new AnomalyEvidence(transcript);
+    RegisterEvidence(TransactionFormatter formatter) {
+        this.transactions = formatter.transactions();
+        this.formatter = formatter;
+        this.evidence = new AnomalyEvidence(formatter);
     }
 
-    Evidence misread(RwRegister.Registers.Misread misread) {
-        return evidence.plain("internal", misread.sentence(), Map.of(), List.of(), misread.transaction());
+    Evidence internalAnomaly(RwRegister.RegisterSemantics.InternalAnomaly internalAnomaly) {
+        return evidence.nonCycle(
+                "internal", internalAnomaly.message(), Map.of(), List.of(), internalAnomaly.transaction());
     }
 
     private Map<String, @Nullable Object> details(int keyNumber) {
@@ -38,16 +39,17 @@ final class RegisterEvidence {
     }
 
     private String keyText(int keyNumber) {
-        return Transcript.text(transactions.codes().keyOf(keyNumber));
+        return TransactionFormatter.text(transactions.codes().keyOf(keyNumber));
     }
 
-    Evidence badRead(String anomaly, int mop, int writer, String what) {
+    Evidence badRead(String anomaly, int mop, int writer, String suffix) {
         int keyNumber = transactions.key()[mop];
-        return evidence.plain(
+        return evidence.nonCycle(
                 anomaly,
-                "T2 read key " + keyText(keyNumber) + " as " + Transcript.text(transcript.valueOf(mop)) + ", " + what,
+                "T2 read key " + keyText(keyNumber) + " as " + TransactionFormatter.text(formatter.valueOf(mop)) + ", "
+                        + suffix,
                 details(keyNumber),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.WR)),
                 writer,
                 transactions.owner()[mop]);
     }
@@ -59,68 +61,68 @@ final class RegisterEvidence {
      */
     Evidence unwrittenRead(int keyNumber, int mop, int witness) {
         int reader = transactions.owner()[mop];
-        String sentence = "T1 read key " + keyText(keyNumber) + " as " + Transcript.text(transcript.valueOf(mop))
-                + ", which no transaction wrote";
-        int[] some = witness < 0 || witness == reader ? new int[] {reader} : new int[] {reader, witness};
-        return evidence.plain("unwritten-read", sentence, details(keyNumber), List.of(), some);
+        String message = "T1 read key " + keyText(keyNumber) + " as "
+                + TransactionFormatter.text(formatter.valueOf(mop)) + ", which no transaction wrote";
+        int[] ids = witness < 0 || witness == reader ? new int[] {reader} : new int[] {reader, witness};
+        return evidence.nonCycle("unwritten-read", message, details(keyNumber), List.of(), ids);
     }
 
     Evidence lostUpdate(int keyNumber, long version, int one, int other) {
-        return evidence.plain(
+        return evidence.nonCycle(
                 "lost-update",
                 "T1 and T2 both read key " + keyText(keyNumber) + " as "
-                        + Transcript.text(transactions.codes().value(version))
+                        + TransactionFormatter.text(transactions.codes().value(version))
                         + " and both overwrote it",
                 details(keyNumber),
-                List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.RW), new CycleDrawing.Arrow(1, 0, Edge.Why.RW)),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.RW), new CycleDrawing.Arrow(1, 0, Edge.Type.RW)),
                 one,
                 other);
     }
 
     /** Builds the evidence for a cyclic version order. {@code key} must be loaded with {@code keyNumber}. */
     Evidence cyclicVersions(int keyNumber, RegisterKey key, VersionSource source, int[] cycle, VersionEdges all) {
-        List<Integer> some = new ArrayList<>();
+        List<Integer> ids = new ArrayList<>();
         List<String> clauses = new ArrayList<>();
         List<@Nullable Object> values = new ArrayList<>();
         for (int i = 0; i < cycle.length; i++) {
             int earlier = cycle[i];
             int later = cycle[(i + 1) % cycle.length];
             values.add(transactions.codes().value(key.code[earlier]));
-            String both = Transcript.text(transactions.codes().value(key.code[earlier])) + " before "
-                    + Transcript.text(transactions.codes().value(key.code[later]));
+            String both = TransactionFormatter.text(transactions.codes().value(key.code[earlier])) + " before "
+                    + TransactionFormatter.text(transactions.codes().value(key.code[later]));
             int found = all.find(earlier, later);
             if (found < 0) {
-                String first = Transcript.text(transactions.codes().value(key.code[0]));
+                String first = TransactionFormatter.text(transactions.codes().value(key.code[0]));
                 clauses.add(both
-                        + (key.code[0] == Codes.NIL ? " (null" + WAS_FIRST + ")" : " (" + first + WAS_FIRST + ")"));
+                        + (key.code[0] == Codes.NIL ? " (null" + IS_INITIAL + ")" : " (" + first + IS_INITIAL + ")"));
                 continue;
             }
             int before = VersionEdges.earlier(all.witnesses()[found]);
             int after = VersionEdges.later(all.witnesses()[found]);
-            clauses.add(both + " (" + name(some, before) + " and " + name(some, after) + ")");
+            clauses.add(both + " (" + name(ids, before) + " and " + name(ids, after) + ")");
         }
         Map<String, @Nullable Object> details = details(keyNumber);
         details.put("versions", values);
         details.put("sources", List.of(source.optionName()));
-        return evidence.plain(
+        return evidence.nonCycle(
                 "cyclic-versions",
                 "adding the assumption " + source.optionName() + " makes the version order of key " + keyText(keyNumber)
                         + " cyclic: " + String.join(", ", clauses),
                 details,
                 List.of(),
-                some.stream().mapToInt(Integer::intValue).toArray());
+                ids.stream().mapToInt(Integer::intValue).toArray());
     }
 
-    private static String name(List<Integer> some, int transaction) {
-        if (!some.contains(transaction)) {
-            some.add(transaction);
+    private static String name(List<Integer> ids, int transaction) {
+        if (!ids.contains(transaction)) {
+            ids.add(transaction);
         }
-        return "T" + (some.indexOf(transaction) + 1);
+        return "T" + (ids.indexOf(transaction) + 1);
     }
 
     /** Explains the dependencies between register transactions. */
     static final class Explanations implements Explainer {
-        private static final int[] NOBODY = {};
+        private static final int[] NONE = {};
 
         private final TransactionTable transactions;
         private final RegisterAnalysis analysis;
@@ -134,36 +136,36 @@ final class RegisterEvidence {
         private record Reason(int key, long earlier, long later, int[] witnesses) {}
 
         @Override
-        public String because(Edge step, String from, String to) {
-            if (step.why() == Edge.Why.PROCESS || step.why() == Edge.Why.REALTIME) {
-                return AnomalyEvidence.Orderings.because(step, transactions, from, to);
+        public String explain(Edge step, String from, String to) {
+            if (step.type() == Edge.Type.PROCESS || step.type() == Edge.Type.REALTIME) {
+                return AnomalyEvidence.Orderings.explain(step, transactions, from, to);
             }
             Reason reason = reason(step);
-            String key = Transcript.text(transactions.codes().keyOf(reason.key()));
+            String key = TransactionFormatter.text(transactions.codes().keyOf(reason.key()));
             String earlier = text(reason.earlier());
             String later = text(reason.later());
-            if (step.why() == Edge.Why.WR) {
+            if (step.type() == Edge.Type.WR) {
                 return to + " read key " + key + " as " + later + ", which " + from + " wrote";
             }
             String first = from
-                    + (step.why() == Edge.Why.WW ? " set key " + key + " to " : " read key " + key + " as ")
+                    + (step.type() == Edge.Type.WW ? " set key " + key + " to " : " read key " + key + " as ")
                     + earlier;
-            return first + " and " + to + " wrote the later version " + later + whyLater(reason);
+            return first + " and " + to + " wrote the later version " + later + orderBasis(reason);
         }
 
         @Override
-        public String about(Edge step) {
-            boolean order = step.why() == Edge.Why.PROCESS || step.why() == Edge.Why.REALTIME;
+        public String label(Edge step) {
+            boolean order = step.type() == Edge.Type.PROCESS || step.type() == Edge.Type.REALTIME;
             return order
                     ? ""
                     : "key "
-                            + Transcript.text(
+                            + TransactionFormatter.text(
                                     transactions.codes().keyOf(reason(step).key()));
         }
 
-        private String whyLater(Reason reason) {
-            if (reason.witnesses() == NOBODY) {
-                return " (" + text(reason.earlier()) + WAS_FIRST + ")";
+        private String orderBasis(Reason reason) {
+            if (reason.witnesses() == NONE) {
+                return " (" + text(reason.earlier()) + IS_INITIAL + ")";
             }
             return " (assuming "
                     + analysis.sources().stream().map(VersionSource::optionName).collect(Collectors.joining(", "))
@@ -172,8 +174,8 @@ final class RegisterEvidence {
 
         @Override
         public int[] witnesses(Edge step) {
-            boolean data = step.why() == Edge.Why.WW || step.why() == Edge.Why.RW;
-            return data ? reason(step).witnesses() : NOBODY;
+            boolean data = step.type() == Edge.Type.WW || step.type() == Edge.Type.RW;
+            return data ? reason(step).witnesses() : NONE;
         }
 
         private Reason reason(Edge step) {
@@ -183,7 +185,7 @@ final class RegisterEvidence {
                     return reason;
                 }
             }
-            throw new IllegalStateException("no " + step.why() + " dependency between transactions " + step.from()
+            throw new IllegalStateException("no " + step.type() + " dependency between transactions " + step.from()
                     + " and " + step.to() + ", although the graph has that edge");
         }
 
@@ -191,26 +193,26 @@ final class RegisterEvidence {
             RegisterKey key = analysis.load(keyNumber);
             int from = RegisterKey.NONE;
             int to = RegisterKey.NONE;
-            for (int touch = 0; touch < key.touches; touch++) {
-                from = key.who[touch] == step.from() ? touch : from;
-                to = key.who[touch] == step.to() ? touch : to;
+            for (int access = 0; access < key.accesses; access++) {
+                from = key.transaction[access] == step.from() ? access : from;
+                to = key.transaction[access] == step.to() ? access : to;
             }
             if (from == RegisterKey.NONE || to == RegisterKey.NONE) {
                 return null;
             }
-            if (step.why() == Edge.Why.WR) {
-                int version = key.left[from];
-                return version != RegisterKey.NONE && version == key.seen[to]
-                        ? new Reason(keyNumber, key.code[version], key.code[version], NOBODY)
+            if (step.type() == Edge.Type.WR) {
+                int version = key.writtenVersion[from];
+                return version != RegisterKey.NONE && version == key.readVersion[to]
+                        ? new Reason(keyNumber, key.code[version], key.code[version], NONE)
                         : null;
             }
-            int earlier = step.why() == Edge.Why.WW ? key.left[from] : key.seen[from];
-            int later = key.left[to];
+            int earlier = step.type() == Edge.Type.WW ? key.writtenVersion[from] : key.readVersion[from];
+            int later = key.writtenVersion[to];
             if (earlier == RegisterKey.NONE || later == RegisterKey.NONE) {
                 return null;
             }
             if (earlier == 0) {
-                return new Reason(keyNumber, key.code[0], key.code[later], NOBODY);
+                return new Reason(keyNumber, key.code[0], key.code[later], NONE);
             }
             VersionEdges known = analysis.known(keyNumber);
             int found = known.find(earlier, later);
@@ -224,7 +226,7 @@ final class RegisterEvidence {
         }
 
         private String text(long code) {
-            return Transcript.text(transactions.codes().value(code));
+            return TransactionFormatter.text(transactions.codes().value(code));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ final class RegisterKey {
     static final int NONE = -1;
 
     private final TransactionTable transactions;
-    private final Transcript transcript;
+    private final TransactionFormatter formatter;
     private final TransactionTable.ByKey byKey;
     /** The code of every key's initial value, or null to infer it from the reads. */
     private final @Nullable Long initial;
@@ -33,20 +33,20 @@ final class RegisterKey {
     long[] code = new long[64];
 
     /** The number of transactions that accessed the key. The arrays below list them in completion order. */
-    int touches;
+    int accesses;
     /** The transaction of each access. */
-    int[] who = new int[64];
+    int[] transaction = new int[64];
     /** The version that each transaction read before its first write, or {@link #NONE}. */
-    int[] seen = new int[64];
+    int[] readVersion = new int[64];
     /** The last version that each transaction wrote, or {@link #NONE}. */
-    int[] left = new int[64];
+    int[] writtenVersion = new int[64];
 
     private int key;
 
-    RegisterKey(TransactionTable transactions, Transcript transcript, @Nullable Long initial) {
+    RegisterKey(TransactionTable transactions, TransactionFormatter formatter, @Nullable Long initial) {
         this.initial = initial;
         this.transactions = transactions;
-        this.transcript = transcript;
+        this.formatter = formatter;
         this.byKey = transactions.byKey();
     }
 
@@ -58,24 +58,24 @@ final class RegisterKey {
         return byKey.start()[key + 1];
     }
 
-    int mop(int place) {
-        return byKey.mops()[place];
+    int mop(int offset) {
+        return byKey.mops()[offset];
     }
 
     /** Replaces the contents with those of the given key. */
     void load(int newKey) {
         key = newKey;
-        int most = to() - from() + 1;
-        if (write.length < most) {
-            int room = Math.max(most, write.length * 2);
-            write = new int[room];
-            intermediate = new boolean[room];
-            code = new long[room];
-            who = new int[room];
-            seen = new int[room];
-            left = new int[room];
+        int maxVersions = to() - from() + 1;
+        if (write.length < maxVersions) {
+            int capacity = Math.max(maxVersions, write.length * 2);
+            write = new int[capacity];
+            intermediate = new boolean[capacity];
+            code = new long[capacity];
+            transaction = new int[capacity];
+            readVersion = new int[capacity];
+            writtenVersion = new int[capacity];
         }
-        index.begin(most);
+        index.reset(maxVersions);
         versions = 0;
         add(initial == null ? Codes.NIL : initial, NONE);
         for (int i = from(); i < to(); i++) {
@@ -83,9 +83,9 @@ final class RegisterKey {
             if (transactions.kind()[mop] == TransactionTable.WRITE) {
                 int before = index.get(transactions.value()[mop]);
                 if (before != LongIndex.ABSENT) {
-                    throw new UnusableHistoryException("value " + Transcript.text(transcript.valueOf(mop))
+                    throw new UnusableHistoryException("value " + TransactionFormatter.text(formatter.valueOf(mop))
                             + " was written to key "
-                            + Transcript.text(transactions.codes().keyOf(key))
+                            + TransactionFormatter.text(transactions.codes().keyOf(key))
                             + (before == 0 ? ", but is also its initial value" : " more than once")
                             + "; written values must be unique per key");
                 }
@@ -96,7 +96,7 @@ final class RegisterKey {
             code[0] = firstValue();
             index.put(code[0], 0);
         }
-        touches();
+        accesses();
     }
 
     /** Infers the initial value: the only unwritten value that was read, or null if there is not exactly one. */
@@ -125,30 +125,30 @@ final class RegisterKey {
         return versions++;
     }
 
-    private void touches() {
-        touches = 0;
+    private void accesses() {
+        accesses = 0;
         int last = NONE;
         for (int i = from(); i < to(); i++) {
             int mop = mop(i);
             int owner = transactions.owner()[mop];
             if (owner != last) {
                 last = owner;
-                who[touches] = owner;
-                seen[touches] = NONE;
-                left[touches] = NONE;
-                touches++;
+                transaction[accesses] = owner;
+                readVersion[accesses] = NONE;
+                writtenVersion[accesses] = NONE;
+                accesses++;
             }
-            int touch = touches - 1;
+            int access = accesses - 1;
             byte kind = transactions.kind()[mop];
             if (kind == TransactionTable.WRITE) {
-                if (left[touch] != NONE) {
-                    intermediate[left[touch]] = true;
+                if (writtenVersion[access] != NONE) {
+                    intermediate[writtenVersion[access]] = true;
                 }
-                left[touch] = index.get(transactions.value()[mop]);
+                writtenVersion[access] = index.get(transactions.value()[mop]);
             } else if (kind == TransactionTable.READ) {
                 int version = read(mop);
-                if (left[touch] == NONE && seen[touch] == NONE) {
-                    seen[touch] = version;
+                if (writtenVersion[access] == NONE && readVersion[access] == NONE) {
+                    readVersion[access] = version;
                 }
             }
         }
@@ -168,31 +168,32 @@ final class RegisterKey {
     /** Returns the writer of a version, or {@link #NONE} if the version is unwritten, intermediate or aborted. */
     int finalWriter(int version) {
         int writer = writer(version);
-        return writer == NONE || intermediate[version] || !transactions.possible(writer) ? NONE : writer;
+        return writer == NONE || intermediate[version] || !transactions.mayHaveCommitted(writer) ? NONE : writer;
     }
 
     /**
      * Returns whether an access can order versions: its transaction committed, or is indeterminate and wrote the key.
      */
-    boolean counts(int touch) {
-        return transactions.ok(who[touch]) || (transactions.possible(who[touch]) && left[touch] != NONE);
+    boolean ordersVersions(int access) {
+        return transactions.ok(transaction[access])
+                || (transactions.mayHaveCommitted(transaction[access]) && writtenVersion[access] != NONE);
     }
 
     /** Returns the version of a transaction's external read or, if it has none, of its final write. */
-    int first(int touch) {
-        return seen[touch] != NONE ? seen[touch] : left[touch];
+    int first(int access) {
+        return readVersion[access] != NONE ? readVersion[access] : writtenVersion[access];
     }
 
     /** Returns the version of a transaction's final write or, if it has none, of its external read. */
-    int last(int touch) {
-        return left[touch] != NONE ? left[touch] : seen[touch];
+    int last(int access) {
+        return writtenVersion[access] != NONE ? writtenVersion[access] : readVersion[access];
     }
 
     /** Returns the accesses in invocation order. */
     int[] byInvocation() {
-        long[] order = new long[touches];
-        for (int i = 0; i < touches; i++) {
-            order[i] = ((long) who[i] << 32) | i;
+        long[] order = new long[accesses];
+        for (int i = 0; i < accesses; i++) {
+            order[i] = ((long) transaction[i] << 32) | i;
         }
         Arrays.sort(order);
         return Arrays.stream(order).mapToInt(pair -> (int) pair).toArray();

@@ -2,13 +2,13 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
-import io.schism.checkers.txn.TransactionReader.Dialect;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionReader.RepeatedKeys;
+import io.schism.checkers.txn.TransactionReader.Semantics;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.ArrayList;
@@ -61,30 +61,28 @@ public final class RwRegister implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         try {
-            return judge(history, BudgetMeter.start(budget));
-        } catch (UnusableHistoryException | SpentException cause) {
+            return analyze(history, BudgetMeter.start(budget));
+        } catch (UnusableHistoryException | BudgetExceededException cause) {
             return CheckResult.unknown(name(), String.valueOf(cause.getMessage()));
         }
     }
 
-    private CheckResult judge(History history, BudgetMeter meter) {
+    private CheckResult analyze(History history, BudgetMeter meter) {
         Codes codes = new Codes();
-        Registers dialect = new Registers(codes);
-        TransactionTable transactions = TransactionReader.read(history, dialect, codes, meter);
-        Transcript transcript = new Transcript(transactions);
+        RegisterSemantics semantics = new RegisterSemantics(codes);
+        TransactionTable transactions = TransactionReader.read(history, semantics, codes, meter);
+        TransactionFormatter formatter = new TransactionFormatter(transactions);
         Anomalies anomalies = new Anomalies(name(), options);
         DependencyGraph.Builder edges = new DependencyGraph.Builder(transactions.count(), meter);
         RegisterAnalysis analysis =
-                new RegisterAnalysis(transactions, dialect, transcript, anomalies, edges, options, meter);
-        return anomalies.judge(
-                transcript,
+                new RegisterAnalysis(transactions, semantics, formatter, anomalies, edges, options, meter);
+        return anomalies.check(
+                formatter,
                 analysis::run,
                 edges,
                 new RegisterEvidence.Explanations(transactions, analysis),
                 new VersionOrderSearch(
-                        transcript,
-                        options.levels(),
-                        () -> Observations.of(transcript, analysis.chains(), false, meter)),
+                        formatter, options.levels(), () -> Observations.of(formatter, analysis.chains(), false, meter)),
                 () -> Map.of(
                         "sources",
                         analysis.sources().stream()
@@ -94,20 +92,20 @@ public final class RwRegister implements Checker {
     }
 
     /** Register semantics. Checks each transaction for internal consistency while the history is read. */
-    static final class Registers implements Dialect {
+    static final class RegisterSemantics implements Semantics {
         private final Codes codes;
         private final RepeatedKeys repeated = new RepeatedKeys();
-        private final List<Misread> misreads = new ArrayList<>();
+        private final List<InternalAnomaly> internalAnomalies = new ArrayList<>();
 
-        Registers(Codes codes) {
+        RegisterSemantics(Codes codes) {
             this.codes = codes;
         }
 
         /** An internal inconsistency of one transaction. */
-        record Misread(int transaction, String sentence) {}
+        record InternalAnomaly(int transaction, String message) {}
 
         @Override
-        public String writeWord() {
+        public String writeName() {
             return "w";
         }
 
@@ -119,22 +117,22 @@ public final class RwRegister implements Checker {
         @Override
         public void committed(int transaction, List<?> microOperations, int[] keys) {
             if (repeated.of(keys).length > 0) {
-                judge(transaction, microOperations);
+                analyze(transaction, microOperations);
             }
         }
 
-        private void judge(int transaction, List<?> microOperations) {
+        private void analyze(int transaction, List<?> microOperations) {
             Map<@Nullable Object, @Nullable Object> state = new HashMap<>();
             Set<List<@Nullable Object>> reads = new HashSet<>();
             for (Object microOperation : microOperations) {
                 List<?> mop = (List<?>) microOperation;
                 Object key = mop.get(1);
                 Object value = mop.get(2);
-                boolean writes = writeWord().equals(mop.get(0));
+                boolean writes = writeName().equals(mop.get(0));
                 if (writes && reads.contains(Arrays.asList(key, value))) {
-                    misreads.add(new Misread(
+                    internalAnomalies.add(new InternalAnomaly(
                             transaction,
-                            "T1 read key " + Transcript.text(key) + " as " + Transcript.text(value)
+                            "T1 read key " + TransactionFormatter.text(key) + " as " + TransactionFormatter.text(value)
                                     + " before its own write of that value"));
                     return;
                 }
@@ -142,19 +140,19 @@ public final class RwRegister implements Checker {
                     reads.add(Arrays.asList(key, value));
                 }
                 if (!writes && state.containsKey(key) && !Objects.equals(state.get(key), value)) {
-                    misreads.add(new Misread(
+                    internalAnomalies.add(new InternalAnomaly(
                             transaction,
-                            "T1 read key " + Transcript.text(key) + " as " + Transcript.text(value)
+                            "T1 read key " + TransactionFormatter.text(key) + " as " + TransactionFormatter.text(value)
                                     + ", but its own earlier reads and writes imply "
-                                    + Transcript.text(state.get(key))));
+                                    + TransactionFormatter.text(state.get(key))));
                     return;
                 }
                 state.put(key, value);
             }
         }
 
-        List<Misread> misreads() {
-            return misreads;
+        List<InternalAnomaly> internalAnomalies() {
+            return internalAnomalies;
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  * Parallel dependencies are merged into one edge with a bit set of kinds.
  *
  * <p>The process or real-time order is stored as rows of transactions: one row per process, or a single row for real
- * time. The successors of a transaction are the rest of its row, starting at {@link #follows}.
+ * time. The successors of a transaction are the rest of its row, starting at {@link #firstSuccessor}.
  */
 final class Subgraph {
     final int transactions;
@@ -30,7 +30,7 @@ final class Subgraph {
     /** All transactions, row by row. */
     final int[] row;
     /** Per transaction, the index in {@link #row} of its first successor, or the end of its row if it has none. */
-    final int[] follows;
+    final int[] firstSuccessor;
     /** Per transaction, the exclusive end of its row. */
     final int[] rowEnd;
 
@@ -43,7 +43,7 @@ final class Subgraph {
         this.kinds = builder.kinds;
         this.order = builder.order;
         this.row = builder.row;
-        this.follows = builder.follows;
+        this.firstSuccessor = builder.firstSuccessor;
         this.rowEnd = builder.rowEnd;
     }
 
@@ -86,7 +86,7 @@ final class Subgraph {
         private int[] target = {};
         private byte[] kinds = {};
         private int[] row = {};
-        private final int[] follows;
+        private final int[] firstSuccessor;
         private final int[] rowEnd;
 
         Builder(DependencyGraph graph, TransactionTable all, Order order, int[] member) {
@@ -96,7 +96,7 @@ final class Subgraph {
             this.member = member;
             int real = Arrays.binarySearch(member, graph.transactions());
             this.transactions = real < 0 ? -real - 1 : real;
-            this.follows = new int[transactions];
+            this.firstSuccessor = new int[transactions];
             this.rowEnd = new int[transactions];
         }
 
@@ -152,7 +152,7 @@ final class Subgraph {
             Arrays.setAll(row, i -> i);
             for (int v = 0; v < transactions; v++) {
                 int after = Arrays.binarySearch(member, 0, transactions, all.after()[member[v]]);
-                follows[v] = after < 0 ? -after - 1 : after;
+                firstSuccessor[v] = after < 0 ? -after - 1 : after;
                 rowEnd[v] = transactions;
             }
         }
@@ -165,12 +165,12 @@ final class Subgraph {
                         .add(v);
             }
             row = new int[transactions];
-            int place = 0;
+            int index = 0;
             for (List<Integer> ofProcess : byProcess.values()) {
-                int rowsEnd = place + ofProcess.size();
+                int rowsEnd = index + ofProcess.size();
                 for (int v : ofProcess) {
-                    row[place++] = v;
-                    follows[v] = all.ok(member[v]) ? place : rowsEnd;
+                    row[index++] = v;
+                    firstSuccessor[v] = all.ok(member[v]) ? index : rowsEnd;
                     rowEnd[v] = rowsEnd;
                 }
             }
@@ -182,51 +182,51 @@ final class Subgraph {
      * appears twice: as {@code 2v + 1} when reached by an anti-dependency that the rule must track, and as {@code 2v}
      * otherwise. These are followed by one vertex per entry of {@link Subgraph#row}.
      *
-     * @param part the component
+     * @param subgraph the component
      * @param data the allowed data edges: a mask of {@link DependencyGraph#WW} and {@link DependencyGraph#WR}
      * @param rule where anti-dependencies are allowed
      * @param ordered whether process or real-time edges are allowed
      */
-    record View(Subgraph part, int data, RwRule rule, boolean ordered) implements Digraph {
+    record View(Subgraph subgraph, int data, RwRule rule, boolean ordered) implements Digraph {
         @Override
         public int vertices() {
-            return 2 * part.vertices + (ordered ? part.row.length : 0);
+            return 2 * subgraph.vertices + (ordered ? subgraph.row.length : 0);
         }
 
         @Override
         public int degree(int vertex) {
-            int doubled = 2 * part.vertices;
+            int doubled = 2 * subgraph.vertices;
             if (vertex >= doubled) {
                 return 2;
             }
             int v = vertex >> 1;
-            return part.start[v + 1] - part.start[v] + (ordered && !part.hub(v) ? 1 : 0);
+            return subgraph.start[v + 1] - subgraph.start[v] + (ordered && !subgraph.hub(v) ? 1 : 0);
         }
 
         @Override
         public int successor(int vertex, int edge) {
-            int doubled = 2 * part.vertices;
+            int doubled = 2 * subgraph.vertices;
             if (vertex >= doubled) {
-                int place = vertex - doubled;
-                int transaction = part.row[place];
+                int index = vertex - doubled;
+                int transaction = subgraph.row[index];
                 if (edge == 0) {
                     return 2 * transaction;
                 }
-                return place + 1 < part.rowEnd[transaction] ? vertex + 1 : HIDDEN;
+                return index + 1 < subgraph.rowEnd[transaction] ? vertex + 1 : HIDDEN;
             }
             int v = vertex >> 1;
-            int slot = part.start[v] + edge;
-            if (slot == part.start[v + 1]) {
-                return part.follows[v] < part.rowEnd[v] ? doubled + part.follows[v] : HIDDEN;
+            int slot = subgraph.start[v] + edge;
+            if (slot == subgraph.start[v + 1]) {
+                return subgraph.firstSuccessor[v] < subgraph.rowEnd[v] ? doubled + subgraph.firstSuccessor[v] : HIDDEN;
             }
             return next(vertex, slot);
         }
 
         /** Returns the target of a component's edge in this view, or {@link #HIDDEN}. */
         int next(int vertex, int slot) {
-            int kinds = part.kinds[slot];
-            int target = 2 * part.target[slot];
-            if ((kinds & DependencyGraph.ON) != 0) {
+            int kinds = subgraph.kinds[slot];
+            int target = 2 * subgraph.target[slot];
+            if ((kinds & DependencyGraph.FROM_HUB) != 0) {
                 return target + (vertex & 1);
             }
             if ((kinds & data) != 0) {
@@ -258,7 +258,7 @@ final class Subgraph {
          * No two adjacent anti-dependencies. Snapshot isolation forbids such cycles (Cerone and Gotsman, PODC 2016,
          * theorem 4.1).
          */
-        APART,
+        NONADJACENT,
         /** No restriction. */
         ANY
     }

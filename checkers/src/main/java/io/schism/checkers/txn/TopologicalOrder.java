@@ -30,7 +30,7 @@ final class TopologicalOrder {
 
     /** Starts without edges, with the vertices in the given order. */
     TopologicalOrder(int[] order, BudgetMeter meter) {
-        meter.occupy(order.length * 20L);
+        meter.allocate(order.length * 20L);
         this.meter = meter;
         vertexAt = order;
         position = new int[order.length];
@@ -120,7 +120,7 @@ final class TopologicalOrder {
         to.add(target);
         if (from.size() > mostEdges) {
             mostEdges++;
-            meter.occupy(32);
+            meter.allocate(32);
         }
         return null;
     }

@@ -16,7 +16,7 @@ final class TransactionReader {
     private static final int[] NO_KEYS = {};
 
     private final History history;
-    private final Dialect dialect;
+    private final Semantics semantics;
     private final Codes codes;
     private final BudgetMeter meter;
 
@@ -35,31 +35,31 @@ final class TransactionReader {
     private int[] key;
     private long[] value;
 
-    private TransactionReader(History history, Dialect dialect, Codes codes, BudgetMeter meter) {
+    private TransactionReader(History history, Semantics semantics, Codes codes, BudgetMeter meter) {
         this.history = history;
-        this.dialect = dialect;
+        this.semantics = semantics;
         this.codes = codes;
         this.meter = meter;
-        int most = 0;
+        int invocations = 0;
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
-                most++;
+                invocations++;
             }
         }
-        meter.occupy(most * 90L);
-        invocation = new int[most];
-        completion = new int[most];
-        process = new int[most];
-        outcome = new byte[most];
-        after = new int[most];
-        first = new int[most];
-        end = new int[most];
-        int room = most * 3 + 16;
-        owner = new int[room];
-        kind = new byte[room];
-        key = new int[room];
-        value = new long[room];
+        meter.allocate(invocations * 90L);
+        invocation = new int[invocations];
+        completion = new int[invocations];
+        process = new int[invocations];
+        outcome = new byte[invocations];
+        after = new int[invocations];
+        first = new int[invocations];
+        end = new int[invocations];
+        int capacity = invocations * 3 + 16;
+        owner = new int[capacity];
+        kind = new byte[capacity];
+        key = new int[capacity];
+        value = new long[capacity];
     }
 
     /**
@@ -67,38 +67,38 @@ final class TransactionReader {
      *
      * @throws UnusableHistoryException if an operation is not a transaction of the expected type
      */
-    static TransactionTable read(History history, Dialect dialect, Codes codes, BudgetMeter meter) {
-        return new TransactionReader(history, dialect, codes, meter).read();
+    static TransactionTable read(History history, Semantics semantics, Codes codes, BudgetMeter meter) {
+        return new TransactionReader(history, semantics, codes, meter).read();
     }
 
     private TransactionTable read() {
         int[] numberAt = new int[history.size()];
-        for (int position = 0; position < history.size(); position++) {
-            Operation operation = history.get(position);
+        for (int index = 0; index < history.size(); index++) {
+            Operation operation = history.get(index);
             if (!operation.ofClient()) {
                 continue;
             }
             meter.work(8);
             if (operation.type() == Operation.Type.INVOKE) {
-                numberAt[position] = count;
-                invocation[count] = position;
+                numberAt[index] = count;
+                invocation[count] = index;
                 completion[count] = History.NONE;
                 process[count] = operation.process();
                 outcome[count] = TransactionTable.INFO;
                 count++;
                 continue;
             }
-            int pair = history.pairOf(position);
+            int pair = history.pairOf(index);
             int transaction = numberAt[pair];
-            completion[transaction] = position;
+            completion[transaction] = index;
             outcome[transaction] = outcomeOf(operation);
             after[transaction] = operation.type() == Operation.Type.OK ? count : Integer.MAX_VALUE;
             Operation invoked = history.get(pair);
             // A failed or indeterminate completion may hold an error instead of the micro-operations.
-            boolean said = operation.type() == Operation.Type.OK
+            boolean hasValue = operation.type() == Operation.Type.OK
                     ? operation.value() != null
                     : operation.value() instanceof List<?>;
-            microOperations(transaction, operation, said ? operation.value() : invoked.value());
+            microOperations(transaction, operation, hasValue ? operation.value() : invoked.value());
         }
         for (int t = 0; t < count; t++) {
             if (completion[t] == History.NONE) {
@@ -150,7 +150,7 @@ final class TransactionReader {
         }
         end[transaction] = mops;
         if (outcome[transaction] == TransactionTable.OK) {
-            dialect.committed(
+            semantics.committed(
                     transaction,
                     transactionValue,
                     size < 2 ? NO_KEYS : Arrays.copyOfRange(key, first[transaction], mops));
@@ -165,9 +165,9 @@ final class TransactionReader {
         key[mops] = keyNumber;
         if ("r".equals(f)) {
             boolean known = outcome[transaction] == TransactionTable.OK;
-            kind[mops] = known ? TransactionTable.READ : TransactionTable.UNREAD;
-            value[mops] = known ? dialect.read(transaction, keyNumber, mop.get(2)) : Codes.NIL;
-        } else if (dialect.writeWord().equals(f)) {
+            kind[mops] = known ? TransactionTable.READ : TransactionTable.UNKNOWN_READ;
+            value[mops] = known ? semantics.read(transaction, keyNumber, mop.get(2)) : Codes.NIL;
+        } else if (semantics.writeName().equals(f)) {
             kind[mops] = TransactionTable.WRITE;
             value[mops] = codes.code(mop.get(2));
             if (value[mops] == Codes.NIL) {
@@ -182,25 +182,25 @@ final class TransactionReader {
 
     private UnusableHistoryException malformed(Operation operation, @Nullable Object mop) {
         return new UnusableHistoryException("operation " + operation.index() + ": micro-operation " + mop
-                + " is neither [\"r\", key, value] nor [\"" + dialect.writeWord() + "\", key, value]");
+                + " is neither [\"r\", key, value] nor [\"" + semantics.writeName() + "\", key, value]");
     }
 
     private void reserve(int more) {
         if (mops + more <= owner.length) {
             return;
         }
-        int room = Math.max(mops + more, mops + (mops >> 1));
-        meter.occupy((room - mops) * 17L);
-        owner = Arrays.copyOf(owner, room);
-        kind = Arrays.copyOf(kind, room);
-        key = Arrays.copyOf(key, room);
-        value = Arrays.copyOf(value, room);
+        int capacity = Math.max(mops + more, mops + (mops >> 1));
+        meter.allocate((capacity - mops) * 17L);
+        owner = Arrays.copyOf(owner, capacity);
+        kind = Arrays.copyOf(kind, capacity);
+        key = Arrays.copyOf(key, capacity);
+        value = Arrays.copyOf(value, capacity);
     }
 
     /** The semantics of a transaction type: list-append or register. Receives each transaction once, on completion. */
-    interface Dialect {
+    interface Semantics {
         /** Returns the name of the write micro-operation: {@code append} or {@code w}. */
-        String writeWord();
+        String writeName();
 
         /** Records a read by a committed transaction and returns the code to store for its value. */
         long read(int transaction, int key, @Nullable Object value);
@@ -219,17 +219,17 @@ final class TransactionReader {
      */
     static final class RepeatedKeys {
         private static final int[] NONE = {};
-        private static final int FEW = 8;
+        private static final int LINEAR_SCAN_LIMIT = 8;
 
         private final LongIndex seen = new LongIndex();
         private final IntList repeated = new IntList(4);
 
         /** Returns the distinct keys that occur more than once. */
         int[] of(int[] keys) {
-            if (keys.length <= FEW && allDifferent(keys)) {
+            if (keys.length <= LINEAR_SCAN_LIMIT && allDifferent(keys)) {
                 return NONE;
             }
-            seen.begin(keys.length);
+            seen.reset(keys.length);
             repeated.clear();
             for (int key : keys) {
                 int before = seen.get(key);

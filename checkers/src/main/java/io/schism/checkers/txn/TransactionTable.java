@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param first the first micro-operation of each transaction
  * @param end the exclusive end of each transaction's micro-operations
  * @param owner the transaction of each micro-operation
- * @param kind {@link #READ}, {@link #WRITE} or {@link #UNREAD} for each micro-operation
+ * @param kind {@link #READ}, {@link #WRITE} or {@link #UNKNOWN_READ} for each micro-operation
  * @param key the key number of each micro-operation
  * @param value the code of each value written or read; for a list read, the code of its last element
  * @param codes decodes key numbers and value codes
@@ -56,14 +56,14 @@ record TransactionTable(
     /** A write or append. */
     static final byte WRITE = 1;
     /** A read whose result is unknown because its transaction did not complete {@code ok}. */
-    static final byte UNREAD = 2;
+    static final byte UNKNOWN_READ = 2;
 
     boolean ok(int transaction) {
         return outcome[transaction] == OK;
     }
 
     /** Returns whether a transaction committed or may have committed. */
-    boolean possible(int transaction) {
+    boolean mayHaveCommitted(int transaction) {
         return outcome[transaction] != FAIL;
     }
 
@@ -104,10 +104,10 @@ record TransactionTable(
     int[] nextOfProcess() {
         int[] next = new int[count];
         LongIndex last = new LongIndex();
-        last.begin(64);
+        last.reset(64);
         for (int t = 0; t < count; t++) {
             next[t] = History.NONE;
-            if (!possible(t)) {
+            if (!mayHaveCommitted(t)) {
                 continue;
             }
             int before = last.put(process[t], t);
@@ -134,7 +134,7 @@ record TransactionTable(
         private final List<Object> objects = new ArrayList<>();
 
         Codes() {
-            keyIds.begin(1024);
+            keyIds.reset(1024);
         }
 
         /** Returns the code of a value. Equal values have equal codes. */

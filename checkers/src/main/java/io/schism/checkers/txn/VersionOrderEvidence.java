@@ -1,9 +1,9 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.Observations.Chain;
 import io.schism.checkers.txn.Polygraph.Conflict;
 import java.util.ArrayList;
@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
 /** Explains why some transactions have no version order: cases that cover all orders, each with its cycle. */
 final class VersionOrderEvidence {
     /** A longer proof cannot be checked by hand, so only its transactions are given. */
-    private static final int MOST_LINES = 100;
+    private static final int MAX_LINES = 100;
 
     private static final int CASES_IN_SUMMARY = 2;
 
-    private final Transcript transcript;
+    private final TransactionFormatter formatter;
     private final Observations core;
     private final IsolationLevel level;
     private final Set<Integer> witnesses = new TreeSet<>();
 
-    VersionOrderEvidence(Transcript transcript, Observations core, IsolationLevel level) {
-        this.transcript = transcript;
+    VersionOrderEvidence(TransactionFormatter formatter, Observations core, IsolationLevel level) {
+        this.formatter = formatter;
         this.core = core;
         this.level = level;
     }
 
     Evidence explain(BudgetMeter meter) {
         int[] members = core.members();
-        List<String> cases = members.length > MOST_LINES ? List.of() : cases(meter);
+        List<String> cases = members.length > MAX_LINES ? List.of() : cases(meter);
         StringBuilder text = new StringBuilder("Let:\n");
         for (int t = 0; t < members.length; t++) {
-            if (t < MOST_LINES) {
-                text.append("  " + name(t) + " = " + transcript.describe(members[t]) + "\n");
+            if (t < MAX_LINES) {
+                text.append("  " + name(t) + " = " + formatter.describe(members[t]) + "\n");
             }
             if (!core.table().ok(members[t])) {
                 witnesses.add(core.readBy()[members[t]]);
@@ -62,7 +62,7 @@ final class VersionOrderEvidence {
         Arrays.stream(members).forEach(witnesses::remove);
         if (!witnesses.isEmpty()) {
             text.append("These transactions show which writes committed, and in which order:\n");
-            witnesses.stream().limit(MOST_LINES).forEach(t -> text.append("  " + transcript.describe(t) + "\n"));
+            witnesses.stream().limit(MAX_LINES).forEach(t -> text.append("  " + formatter.describe(t) + "\n"));
         }
         String summary = "no version order of " + members.length + " transactions satisfies " + level.model()
                 + cases.stream()
@@ -72,12 +72,12 @@ final class VersionOrderEvidence {
                 + (cases.size() > CASES_IN_SUMMARY ? "; and so on, " + cases.size() + " cases in all" : "");
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("model", level.model());
-        details.put("transactions", transcript.invocations(members));
-        details.put("failing", transcript.end(members));
+        details.put("transactions", formatter.invocations(members));
+        details.put("failing", formatter.end(members));
         int[] all = IntStream.concat(Arrays.stream(members), witnesses.stream().mapToInt(Integer::intValue))
                 .toArray();
         return new Evidence(
-                VersionOrderSearch.ANOMALY, summary, text.toString(), transcript.operations(all), details, null);
+                VersionOrderSearch.ANOMALY, summary, text.toString(), formatter.operations(all), details, null);
     }
 
     /** Returns one line for each case, or nothing if there are too many or the budget ends. */
@@ -91,21 +91,21 @@ final class VersionOrderEvidence {
             proof.sort(Comparator.comparingInt(conflict -> conflict.literals().length));
             for (int i = proof.size() - 1; i >= 0; i--) {
                 Conflict candidate = proof.remove(i);
-                if (leavesAnOrder(proof, polygraph, meter.share(1))) {
+                if (isSatisfiable(proof, polygraph, meter.share(1))) {
                     proof.add(i, candidate);
                 }
             }
-            return proof.size() > MOST_LINES
+            return proof.size() > MAX_LINES
                     ? List.of()
                     : proof.stream()
                             .map(conflict -> describe(conflict, polygraph))
                             .toList();
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             return List.of();
         }
     }
 
-    private static boolean leavesAnOrder(List<Conflict> conflicts, Polygraph polygraph, BudgetMeter meter) {
+    private static boolean isSatisfiable(List<Conflict> conflicts, Polygraph polygraph, BudgetMeter meter) {
         Clauses clauses = new Clauses(new BitSet(), meter);
         conflicts.forEach(conflict -> clauses.forbid(assumptions(conflict, polygraph)));
         return clauses.solve();
@@ -159,7 +159,7 @@ final class VersionOrderEvidence {
     }
 
     private String key(int key) {
-        return "key " + Transcript.text(core.table().codes().keyOf(key));
+        return "key " + TransactionFormatter.text(core.table().codes().keyOf(key));
     }
 
     private static String name(int transaction) {

@@ -1,9 +1,9 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,12 +28,13 @@ final class VersionOrderSearch {
      */
     record Refutation(List<String> models, Evidence evidence) {}
 
-    private final Transcript transcript;
+    private final TransactionFormatter formatter;
     private final List<IsolationLevel> levels;
     private final Supplier<Observations> observations;
 
-    VersionOrderSearch(Transcript transcript, List<IsolationLevel> levels, Supplier<Observations> observations) {
-        this.transcript = transcript;
+    VersionOrderSearch(
+            TransactionFormatter formatter, List<IsolationLevel> levels, Supplier<Observations> observations) {
+        this.formatter = formatter;
         this.levels = levels;
         this.observations = observations;
     }
@@ -41,7 +42,7 @@ final class VersionOrderSearch {
     /**
      * Returns empty if every level has a version order.
      *
-     * @throws SpentException if the budget ends before that is decided
+     * @throws BudgetExceededException if the budget ends before that is decided
      */
     Optional<Refutation> refute(BudgetMeter meter) {
         if (levels.isEmpty()) {
@@ -51,7 +52,7 @@ final class VersionOrderSearch {
         for (IsolationLevel level : levels) {
             if (!hasStrongerOrder(observed, level, meter) && !hasOrder(observed, level, meter)) {
                 Observations core = shrink(observed, level, meter.share(SHARE));
-                Evidence evidence = new VersionOrderEvidence(transcript, core, level).explain(meter.share(SHARE));
+                Evidence evidence = new VersionOrderEvidence(formatter, core, level).explain(meter.share(SHARE));
                 return Optional.of(new Refutation(violatedModels(core, level, meter.share(SHARE)), evidence));
             }
         }
@@ -71,7 +72,7 @@ final class VersionOrderSearch {
                         && hasOrder(observed, stronger, meter.share(SHARE_OF_SHORTCUT))) {
                     return true;
                 }
-            } catch (SpentException e) {
+            } catch (BudgetExceededException e) {
                 // The level itself is still to be tried.
             }
         }
@@ -102,7 +103,7 @@ final class VersionOrderSearch {
                     }
                 }
             }
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             // The verdict stands; only the evidence is larger.
         }
         return core;
@@ -116,7 +117,7 @@ final class VersionOrderSearch {
                     models.addAll(level.models());
                 }
             }
-        } catch (SpentException e) {
+        } catch (BudgetExceededException e) {
             // The models found so far are violated in any case.
         }
         return models;

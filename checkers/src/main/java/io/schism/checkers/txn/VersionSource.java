@@ -17,34 +17,39 @@ enum VersionSource {
     TRANSACTION_ORDER("transaction-order") {
         @Override
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
-            record Placed(int touch, long place) {}
-            List<Placed> placed = new ArrayList<>();
-            for (int touch = 0; touch < key.touches; touch++) {
-                if (key.left[touch] != RegisterKey.NONE && transactions.possible(key.who[touch])) {
-                    Long place = place(key.who[touch], transactions, order);
-                    if (place != null) {
-                        placed.add(new Placed(touch, place));
+            record Sequenced(int access, long sequenceNumber) {}
+            List<Sequenced> sequenced = new ArrayList<>();
+            for (int access = 0; access < key.accesses; access++) {
+                if (key.writtenVersion[access] != RegisterKey.NONE
+                        && transactions.mayHaveCommitted(key.transaction[access])) {
+                    Long sequenceNumber = sequenceNumber(key.transaction[access], transactions, order);
+                    if (sequenceNumber != null) {
+                        sequenced.add(new Sequenced(access, sequenceNumber));
                     }
                 }
             }
-            placed.sort(Comparator.comparingLong(Placed::place));
+            sequenced.sort(Comparator.comparingLong(Sequenced::sequenceNumber));
             VersionEdges.Collector edges = new VersionEdges.Collector();
-            for (int i = 1; i < placed.size(); i++) {
-                int before = placed.get(i - 1).touch();
-                int after = placed.get(i).touch();
-                edges.add(key.left[before], key.left[after], key.who[before], key.who[after]);
+            for (int i = 1; i < sequenced.size(); i++) {
+                int before = sequenced.get(i - 1).access();
+                int after = sequenced.get(i).access();
+                edges.add(
+                        key.writtenVersion[before],
+                        key.writtenVersion[after],
+                        key.transaction[before],
+                        key.transaction[after]);
             }
             return edges.edges();
         }
 
-        private @Nullable Long place(int transaction, TransactionTable transactions, Map<Long, Long> order) {
+        private @Nullable Long sequenceNumber(int transaction, TransactionTable transactions, Map<Long, Long> order) {
             History history = transactions.history();
             int completion = transactions.completion()[transaction];
-            Long place = completion == History.NONE
+            Long sequenceNumber = completion == History.NONE
                     ? null
                     : order.get(history.get(completion).index());
-            return place != null
-                    ? place
+            return sequenceNumber != null
+                    ? sequenceNumber
                     : order.get(
                             history.get(transactions.invocation()[transaction]).index());
         }
@@ -55,9 +60,13 @@ enum VersionSource {
         @Override
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
             VersionEdges.Collector edges = new VersionEdges.Collector();
-            for (int touch = 0; touch < key.touches; touch++) {
-                if (key.seen[touch] > 0 && key.left[touch] != RegisterKey.NONE) {
-                    edges.add(key.seen[touch], key.left[touch], key.who[touch], key.who[touch]);
+            for (int access = 0; access < key.accesses; access++) {
+                if (key.readVersion[access] > 0 && key.writtenVersion[access] != RegisterKey.NONE) {
+                    edges.add(
+                            key.readVersion[access],
+                            key.writtenVersion[access],
+                            key.transaction[access],
+                            key.transaction[access]);
                 }
             }
             return edges.edges();
@@ -70,13 +79,13 @@ enum VersionSource {
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
             VersionEdges.Collector edges = new VersionEdges.Collector();
             Map<Integer, Integer> lastOfProcess = new HashMap<>();
-            for (int touch : key.byInvocation()) {
-                if (!key.counts(touch)) {
+            for (int access : key.byInvocation()) {
+                if (!key.ordersVersions(access)) {
                     continue;
                 }
-                Integer before = lastOfProcess.put(transactions.process()[key.who[touch]], touch);
-                if (before != null && transactions.ok(key.who[before])) {
-                    edges.add(key.last(before), key.first(touch), key.who[before], key.who[touch]);
+                Integer before = lastOfProcess.put(transactions.process()[key.transaction[access]], access);
+                if (before != null && transactions.ok(key.transaction[before])) {
+                    edges.add(key.last(before), key.first(access), key.transaction[before], key.transaction[access]);
                 }
             }
             return edges.edges();
@@ -91,32 +100,36 @@ enum VersionSource {
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
             VersionEdges.Collector edges = new VersionEdges.Collector();
             int[] invoked = key.byInvocation();
-            int[] recent = new int[key.touches];
+            int[] recent = new int[key.accesses];
             int head = 0;
             int tail = 0;
             int completing = 0;
-            for (int touch : invoked) {
-                int start = transactions.invocation()[key.who[touch]];
-                for (; completing < key.touches && completed(key, transactions, completing) < start; completing++) {
-                    if (!transactions.ok(key.who[completing])) {
+            for (int access : invoked) {
+                int start = transactions.invocation()[key.transaction[access]];
+                for (; completing < key.accesses && completed(key, transactions, completing) < start; completing++) {
+                    if (!transactions.ok(key.transaction[completing])) {
                         continue;
                     }
-                    int itsStart = transactions.invocation()[key.who[completing]];
-                    while (head < tail && completed(key, transactions, recent[head]) < itsStart) {
+                    int completedStart = transactions.invocation()[key.transaction[completing]];
+                    while (head < tail && completed(key, transactions, recent[head]) < completedStart) {
                         head++;
                     }
                     recent[tail++] = completing;
                 }
-                for (int i = head; i < tail && key.counts(touch); i++) {
-                    edges.add(key.last(recent[i]), key.first(touch), key.who[recent[i]], key.who[touch]);
+                for (int i = head; i < tail && key.ordersVersions(access); i++) {
+                    edges.add(
+                            key.last(recent[i]),
+                            key.first(access),
+                            key.transaction[recent[i]],
+                            key.transaction[access]);
                 }
             }
             return edges.edges();
         }
 
         /** Returns the history index of an access's completion. Accesses are sorted by it, with pending ones last. */
-        private int completed(RegisterKey key, TransactionTable transactions, int touch) {
-            int completion = transactions.completion()[key.who[touch]];
+        private int completed(RegisterKey key, TransactionTable transactions, int access) {
+            int completion = transactions.completion()[key.transaction[access]];
             return completion == History.NONE ? Integer.MAX_VALUE : completion;
         }
     };
@@ -167,10 +180,10 @@ enum VersionSource {
         }
 
         /** Returns the union of both sets of pairs. */
-        VersionEdges and(VersionEdges more) {
+        VersionEdges union(VersionEdges other) {
             Collector collector = new Collector();
             collector.addAll(this);
-            collector.addAll(more);
+            collector.addAll(other);
             return collector.edges();
         }
 
@@ -209,7 +222,7 @@ enum VersionSource {
                     return;
                 }
                 LongIndex seen = new LongIndex();
-                seen.begin(size);
+                seen.reset(size);
                 int kept = 0;
                 for (int i = 0; i < size; i++) {
                     if (seen.get(pairs[i]) == LongIndex.ABSENT) {

@@ -1,9 +1,9 @@
 package io.schism.checkers.watch;
 
-import io.schism.checkers.Findings;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.watch.Stream.Event;
+import io.schism.checkers.watch.RecordedWatch.Event;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
 
 /** All changes that a watch delivered or that a write was acknowledged for with its revision. Not thread-safe. */
 public final class KnownChanges {
-    private final List<Stream> streams;
+    private final List<RecordedWatch> streams;
     private final NavigableMap<Long, Map<String, Event>> byRevision = new TreeMap<>();
     private final Map<String, NavigableMap<Long, Event>> byKey = new HashMap<>();
     private final Map<String, List<Span>> coverage = new HashMap<>();
 
-    private KnownChanges(List<Stream> streams) {
+    private KnownChanges(List<RecordedWatch> streams) {
         this.streams = streams;
         streams.forEach(stream -> stream.events().forEach(this::add));
     }
 
     /** Collects the changes of a history in the format of {@link Watch}. */
     public static KnownChanges of(History history) {
-        return of(history, Watch.streams(history, new Findings("watch")));
+        return of(history, Watch.streams(history, new ViolationCollector("watch")));
     }
 
-    static KnownChanges of(History history, List<Stream> streams) {
+    static KnownChanges of(History history, List<RecordedWatch> streams) {
         KnownChanges known = new KnownChanges(streams);
         for (Operation operation : history.operations()) {
             boolean write = operation.f().equals("put") || operation.f().equals("delete");
@@ -103,31 +103,31 @@ public final class KnownChanges {
     }
 
     /** Returns the state of a key just before a revision. */
-    public Before before(String key, long revision) {
+    public PriorState before(String key, long revision) {
         NavigableMap<Long, Event> changes = byKey.getOrDefault(key, new TreeMap<>());
         Map.Entry<Long, Event> last = changes.lowerEntry(revision);
         // Revision 1 is the empty store, so the first change can have revision 2.
         long unseenFrom = last == null ? 2 : last.getKey() + 1;
         if (unseenFrom <= revision - 1 && !covered(key, unseenFrom, revision - 1)) {
-            return Before.UNKNOWN;
+            return PriorState.UNKNOWN;
         }
-        return last == null ? Before.ABSENT : after(last);
+        return last == null ? PriorState.ABSENT : after(last);
     }
 
     /**
      * Returns the state of a key just before a revision, to check a client that saw the value written at revision
      * {@code shown}. Any known later change proves that value stale, even if watches do not cover all revisions.
      */
-    public Before before(String key, long revision, long shown) {
-        Before before = before(key, revision);
+    public PriorState before(String key, long revision, long observedRevision) {
+        PriorState before = before(key, revision);
         Map.Entry<Long, Event> last = byKey.getOrDefault(key, new TreeMap<>()).lowerEntry(revision);
-        return before.known() || last == null || last.getKey() <= shown ? before : after(last);
+        return before.known() || last == null || last.getKey() <= observedRevision ? before : after(last);
     }
 
-    private static Before after(Map.Entry<Long, Event> change) {
+    private static PriorState after(Map.Entry<Long, Event> change) {
         return change.getValue().delete()
-                ? Before.ABSENT
-                : new Before(true, change.getValue().value(), change.getKey());
+                ? PriorState.ABSENT
+                : new PriorState(true, change.getValue().value(), change.getKey());
     }
 
     /**
@@ -137,9 +137,9 @@ public final class KnownChanges {
      * @param value the value, or null if the key did not exist
      * @param revision the mod_revision of the value, or 0
      */
-    public record Before(boolean known, @Nullable Object value, long revision) {
-        static final Before UNKNOWN = new Before(false, null, 0);
-        static final Before ABSENT = new Before(true, null, 0);
+    public record PriorState(boolean known, @Nullable Object value, long revision) {
+        static final PriorState UNKNOWN = new PriorState(false, null, 0);
+        static final PriorState ABSENT = new PriorState(true, null, 0);
     }
 
     /** Returns whether watches of the key cover every revision in an inclusive range. */
@@ -148,12 +148,12 @@ public final class KnownChanges {
     }
 
     private List<Span> spans(String key) {
-        List<Stream> wanting = streams.stream()
-                .filter(stream -> stream.wants(key) && stream.first() > 0 && stream.first() <= stream.last())
-                .sorted(Comparator.comparingLong(Stream::first))
+        List<RecordedWatch> matching = streams.stream()
+                .filter(stream -> stream.matches(key) && stream.first() > 0 && stream.first() <= stream.last())
+                .sorted(Comparator.comparingLong(RecordedWatch::first))
                 .toList();
         List<Span> spans = new ArrayList<>();
-        for (Stream stream : wanting) {
+        for (RecordedWatch stream : matching) {
             Span before = spans.isEmpty() ? null : spans.get(spans.size() - 1);
             if (before != null && stream.first() <= before.to + 1) {
                 spans.set(spans.size() - 1, new Span(before.from, Math.max(before.to, stream.last())));

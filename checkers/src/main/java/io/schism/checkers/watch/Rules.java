@@ -1,8 +1,8 @@
 package io.schism.checkers.watch;
 
 import io.schism.checkers.history.Literal;
-import io.schism.checkers.watch.Stream.Event;
-import io.schism.checkers.watch.Stream.Response;
+import io.schism.checkers.watch.RecordedWatch.Event;
+import io.schism.checkers.watch.RecordedWatch.Response;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,58 +31,58 @@ final class Rules {
     /** Checks one guarantee for one watch. */
     @FunctionalInterface
     interface Guarantee {
-        void judge(Stream stream, KnownChanges known, Complaints complaints);
+        void check(RecordedWatch stream, KnownChanges known, Reporter reporter);
     }
 
     /** Receives the violations of a rule. */
-    interface Complaints {
+    interface Reporter {
         /**
          * Reports a violation.
          *
-         * @param sentence what the watch did, as a predicate such as {@code delivered … twice}
+         * @param description what the watch did, as a predicate such as {@code delivered … twice}
          * @param revisions the revisions to show as evidence
          */
-        void broken(String sentence, List<Long> revisions);
+        void report(String description, List<Long> revisions);
     }
 
     private record Change(long revision, String key) {}
 
     /** Checks that a watch delivers events only for the keys that it watches. */
-    private static void filter(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void filter(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         for (Event event : stream.events()) {
-            if (!stream.wants(event.key())) {
-                complaints.broken(
+            if (!stream.matches(event.key())) {
+                reporter.report(
                         "requested " + (stream.prefix() ? "prefix '" + stream.key() + "'" : "key " + stream.key())
-                                + " but delivered " + event.sentence(),
+                                + " but delivered " + event.describe(),
                         List.of(event.revision()));
             }
         }
     }
 
     /** Checks that events are delivered in revision order. */
-    private static void ordered(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void ordered(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         long last = 0;
         for (Event event : stream.events()) {
             if (event.revision() < last) {
-                complaints.broken(
-                        "delivered " + event.sentence() + " after revision " + last, List.of(last, event.revision()));
+                reporter.report(
+                        "delivered " + event.describe() + " after revision " + last, List.of(last, event.revision()));
             }
             last = event.revision();
         }
     }
 
     /** Checks that a watch delivers no event twice. */
-    private static void unique(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void unique(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         Set<Change> seen = new HashSet<>();
         for (Event event : stream.events()) {
             if (!seen.add(new Change(event.revision(), event.key()))) {
-                complaints.broken("delivered " + event.sentence() + " twice", List.of(event.revision()));
+                reporter.report("delivered " + event.describe() + " twice", List.of(event.revision()));
             }
         }
     }
 
     /** Checks that the events of one revision are never split across responses. */
-    private static void atomic(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void atomic(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         long last = 0;
         for (Response response : stream.responses()) {
             List<Event> events = response.events();
@@ -90,21 +90,21 @@ final class Rules {
                 continue;
             }
             if (events.get(0).revision() == last) {
-                complaints.broken("delivered revision " + last + " in two responses", List.of(last));
+                reporter.report("delivered revision " + last + " in two responses", List.of(last));
             }
             last = events.get(events.size() - 1).revision();
         }
     }
 
     /** Checks that a progress notification follows all events up to its revision, and never goes backwards. */
-    private static void bookmarkable(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void bookmarkable(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         long progress = 0;
         long last = 0;
         for (Response response : stream.responses()) {
             for (Event event : response.events()) {
                 if (event.revision() <= progress) {
-                    complaints.broken(
-                            "delivered " + event.sentence() + " after a progress notification for revision " + progress,
+                    reporter.report(
+                            "delivered " + event.describe() + " after a progress notification for revision " + progress,
                             List.of(progress, event.revision()));
                 }
                 last = event.revision();
@@ -113,7 +113,7 @@ final class Rules {
                 continue;
             }
             if (response.revision() < Math.max(progress, last)) {
-                complaints.broken(
+                reporter.report(
                         "delivered a progress notification for revision " + response.revision() + " after revision "
                                 + Math.max(progress, last),
                         List.of(Math.max(progress, last), response.revision()));
@@ -123,24 +123,24 @@ final class Rules {
     }
 
     /** Checks that a watch begins with the first change at or after its start revision. */
-    private static void resumable(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void resumable(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         List<Event> events = stream.events();
         if (stream.from() == 0 || events.isEmpty()) {
             return;
         }
         Event first = events.get(0);
         if (first.revision() < stream.from()) {
-            complaints.broken(
-                    "requested start_revision=" + stream.from() + " but began with " + first.sentence(),
+            reporter.report(
+                    "requested start_revision=" + stream.from() + " but began with " + first.describe(),
                     List.of(first.revision()));
             return;
         }
         for (Map<String, Event> changes : known.between(stream.from(), first.revision() - 1)) {
             for (Event change : changes.values()) {
-                if (stream.wants(change.key())) {
-                    complaints.broken(
+                if (stream.matches(change.key())) {
+                    reporter.report(
                             "requested start_revision=" + stream.from() + " but began at revision " + first.revision()
-                                    + ", skipping " + change.sentence(),
+                                    + ", skipping " + change.describe(),
                             List.of(change.revision(), first.revision()));
                     return;
                 }
@@ -149,22 +149,22 @@ final class Rules {
     }
 
     /** Checks that IsCreate is true exactly if the key did not exist before the event. */
-    private static void isCreate(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void isCreate(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         for (Event event : stream.events()) {
             Boolean create = event.create();
             if (create == null) {
                 continue;
             }
-            String wrong = wrong(event, create, known.before(event.key(), event.revision()));
-            if (wrong != null) {
-                complaints.broken(
-                        "delivered " + event.sentence() + " with IsCreate=" + create + ", but " + wrong,
+            String createMismatch = createMismatch(event, create, known.before(event.key(), event.revision()));
+            if (createMismatch != null) {
+                reporter.report(
+                        "delivered " + event.describe() + " with IsCreate=" + create + ", but " + createMismatch,
                         List.of(event.revision()));
             }
         }
     }
 
-    private static @Nullable String wrong(Event event, boolean create, KnownChanges.Before before) {
+    private static @Nullable String createMismatch(Event event, boolean create, KnownChanges.PriorState before) {
         if (event.delete()) {
             return create ? "a delete cannot create a key" : null;
         }
@@ -181,27 +181,27 @@ final class Rules {
     }
 
     /** Checks that a watch skips no event, and that it agrees with other watches and with acknowledged writes. */
-    private static void reliable(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void reliable(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         Set<Change> delivered = new HashSet<>();
         for (Event event : stream.events()) {
             delivered.add(new Change(event.revision(), event.key()));
-            Event elsewhere = known.at(event.key(), event.revision());
-            if (elsewhere != null && KnownChanges.differ(event, elsewhere)) {
-                complaints.broken(
-                        "delivered " + event.sentence() + ", but another response has " + elsewhere.sentence(),
+            Event recorded = known.at(event.key(), event.revision());
+            if (recorded != null && KnownChanges.differ(event, recorded)) {
+                reporter.report(
+                        "delivered " + event.describe() + ", but another response has " + recorded.describe(),
                         List.of(event.revision()));
             }
         }
-        versions(stream, known, complaints);
+        versions(stream, known, reporter);
         if (stream.responses().isEmpty() || stream.first() == 0) {
             return;
         }
         for (Map<String, Event> changes : known.between(stream.first(), stream.last())) {
             for (Event change : changes.values()) {
-                if (stream.wants(change.key()) && !delivered.contains(new Change(change.revision(), change.key()))) {
-                    complaints.broken(
+                if (stream.matches(change.key()) && !delivered.contains(new Change(change.revision(), change.key()))) {
+                    reporter.report(
                             "covered revisions " + stream.first() + " to " + stream.last() + " but omitted "
-                                    + change.sentence(),
+                                    + change.describe(),
                             List.of(change.revision()));
                 }
             }
@@ -209,19 +209,19 @@ final class Rules {
     }
 
     /** Checks that versions are consecutive. A skipped version reveals a change that no other operation shows. */
-    private static void versions(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void versions(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         Map<String, Event> latest = new HashMap<>();
         for (Event event : stream.events()) {
             Event before = latest.put(event.key(), event);
             if (before == null || event.version() == 0 || (before.version() == 0 && !before.delete())) {
                 continue;
             }
-            boolean told = known.between(before.revision() + 1, event.revision() - 1).stream()
+            boolean adjacent = known.between(before.revision() + 1, event.revision() - 1).stream()
                     .noneMatch(changes -> changes.containsKey(event.key()));
-            if (told && before.revision() < event.revision() && event.version() != before.version() + 1) {
-                complaints.broken(
-                        "delivered " + event.sentence() + " (version=" + event.version() + ") directly after "
-                                + before.sentence() + (before.delete() ? "" : " (version=" + before.version() + ")"),
+            if (adjacent && before.revision() < event.revision() && event.version() != before.version() + 1) {
+                reporter.report(
+                        "delivered " + event.describe() + " (version=" + event.version() + ") directly after "
+                                + before.describe() + (before.delete() ? "" : " (version=" + before.version() + ")"),
                         List.of(before.revision(), event.revision()));
             }
         }
@@ -230,16 +230,16 @@ final class Rules {
     /**
      * Checks that a requested prev_kv is the key's previous value. It may be absent, because compaction can remove it.
      */
-    private static void prevKv(Stream stream, KnownChanges known, Complaints complaints) {
+    private static void prevKv(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         if (!stream.previous()) {
             return;
         }
         for (Event event : stream.events()) {
             Object previous = event.previous();
-            KnownChanges.Before before = known.before(event.key(), event.revision());
+            KnownChanges.PriorState before = known.before(event.key(), event.revision());
             if (previous != null && before.known() && !previous.equals(before.value())) {
-                complaints.broken(
-                        "delivered " + event.sentence() + " with prev_kv " + Literal.of(previous) + "; expected "
+                reporter.report(
+                        "delivered " + event.describe() + " with prev_kv " + Literal.of(previous) + "; expected "
                                 + (before.value() == null ? "no prev_kv" : "prev_kv " + Literal.of(before.value())),
                         List.of(event.revision()));
             }

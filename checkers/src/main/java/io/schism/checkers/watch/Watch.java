@@ -1,13 +1,13 @@
 package io.schism.checkers.watch;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Findings;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.watch.Stream.Response;
+import io.schism.checkers.watch.RecordedWatch.Response;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -50,20 +50,20 @@ public final class Watch implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
-        List<Stream> streams = streams(history, findings);
+        ViolationCollector findings = new ViolationCollector(NAME);
+        List<RecordedWatch> streams = streams(history, findings);
         KnownChanges known = KnownChanges.of(history, streams);
-        for (Stream stream : streams) {
+        for (RecordedWatch stream : streams) {
             for (Rules.Rule rule : Rules.ALL) {
                 rule.guarantee()
-                        .judge(
+                        .check(
                                 stream,
                                 known,
-                                (sentence, revisions) -> findings.add(
+                                (description, revisions) -> findings.add(
                                         rule.name(),
                                         rule.anomaly() + ": a watch "
-                                                + stream.completion().origin() + " " + sentence,
-                                        List.of(stream.invocation(), shown(stream, revisions)),
+                                                + stream.completion().origin() + " " + description,
+                                        List.of(stream.invocation(), excerpt(stream, revisions)),
                                         Map.of("revisions", revisions)));
             }
         }
@@ -75,22 +75,22 @@ public final class Watch implements Checker {
         return findings.result(
                 details,
                 events == 0 ? "no watch delivered an event" : null,
-                "no violation in " + Amounts.count(events, "event") + " from " + Amounts.count(streams.size())
+                "no violation in " + Formats.count(events, "event") + " from " + Formats.count(streams.size())
                         + (streams.size() == 1 ? " watch" : " watches"));
     }
 
-    static List<Stream> streams(History history, Findings findings) {
-        List<Stream> streams = new ArrayList<>();
+    static List<RecordedWatch> streams(History history, ViolationCollector findings) {
+        List<RecordedWatch> streams = new ArrayList<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             if (!operation.ofClient() || !operation.f().equals("watch") || operation.type() == Operation.Type.INVOKE) {
                 continue;
             }
-            Stream stream = Stream.of(history, i);
+            RecordedWatch stream = RecordedWatch.of(history, i);
             if (stream != null) {
                 streams.add(stream);
             } else if (operation.type() == Operation.Type.OK) {
-                findings.unfit(
+                findings.malformed(
                         operation,
                         "its value is not a watch with well-formed responses; convert it to"
                                 + " {key, from, responses: [{revision, events: [{type, key, value, revision}]}]}");
@@ -100,7 +100,7 @@ public final class Watch implements Checker {
     }
 
     /** Returns the completion, reduced to the responses that contain one of the revisions and their neighbors. */
-    private static Operation shown(Stream stream, List<Long> revisions) {
+    private static Operation excerpt(RecordedWatch stream, List<Long> revisions) {
         Set<Integer> kept = new LinkedHashSet<>();
         for (long revision : revisions) {
             int before = -1;

@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Test;
 
 /** Uses two nodes, with process 0 on n1 and process 1 on n2. Times are in milliseconds. */
 class AvailabilityTest {
-    private static final Availability BOTH = Availability.ofNodes(List.of("n1", "n2"), 2);
+    private static final Availability TWO_NODES = Availability.ofNodes(List.of("n1", "n2"), 2);
 
     private final List<Operation> operations = new ArrayList<>();
 
     @Test
-    void downtimeReachesFromTheLastSuccessToTheNext() {
+    void downtimeSpansFromLastSuccessToNext() {
         // Given a success every 10 ms, except from 990 to 1,700
         reads(0, 0, 990, 10);
         fault(1, "begun", 1_000);
         reads(0, 1_700, 3_000, 10);
         fault(1, "healed", 2_000);
         // When
-        CheckResult result = check(Availability.ofWhole());
+        CheckResult result = check(Availability.ofCluster());
         // Then
         Map<?, ?> fault = faults(result).get(0);
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
@@ -43,14 +43,14 @@ class AvailabilityTest {
     }
 
     @Test
-    void whileNoMajorityIsLeftAloneNobodyCanServe() {
+    void excludesTimeWithoutQuorum() {
         // Given a success every 10 ms, except from 990 to 1,700, and a fault until 1,500 on one of two or three nodes
         reads(0, 0, 990, 10);
         fault(1, "begun", 1_000);
         fault(1, "healed", 1_500);
         reads(0, 1_700, 3_000, 10);
 
-        assertThat(check(BOTH).details().get("longestGapWithMajorityMs")).isEqualTo(201.0);
+        assertThat(check(TWO_NODES).details().get("longestGapWithMajorityMs")).isEqualTo(201.0);
         assertThat(check(Availability.ofNodes(List.of("n1", "n2", "n3"), 3))
                         .details()
                         .get("longestGapWithMajorityMs"))
@@ -58,18 +58,18 @@ class AvailabilityTest {
     }
 
     @Test
-    void majorityDependsOnWhatFaultsTookOutNotOnTheirTargets() {
+    void quorumDependsOnDownNodesAndCutLinksNotOnTargets() {
         reads(0, 0, 990, 10);
         reads(0, 1_700, 3_000, 10);
         fault(1, "begun", 1_000); // kills n1
         fault(1, "healed", 1_500);
-        Availability three = Availability.ofNodes(List.of("n1", "n2", "n3"), 3);
+        Availability threeNodes = Availability.ofNodes(List.of("n1", "n2", "n3"), 3);
 
         partition(2, List.of("n3", "n1"));
-        assertThat(check(three).details().get("longestGapWithMajorityMs")).isEqualTo(710.0);
+        assertThat(check(threeNodes).details().get("longestGapWithMajorityMs")).isEqualTo(710.0);
 
         partition(3, List.of("n3", "n2"));
-        assertThat(check(three).details().get("longestGapWithMajorityMs")).isEqualTo(201.0);
+        assertThat(check(threeNodes).details().get("longestGapWithMajorityMs")).isEqualTo(201.0);
     }
 
     /** Cuts one link from 1,000 ms to 1,500 ms. */
@@ -81,7 +81,7 @@ class AvailabilityTest {
     }
 
     @Test
-    void countsErrorsThatNoFaultExplains() {
+    void reportsErrorRateOutsideFaults() {
         // Given 50 calls before the fault and 50 long after it, one of which timed out, plus errors during the fault
         reads(0, 0, 490, 10);
         fault(1, "begun", 1_000);
@@ -94,11 +94,12 @@ class AvailabilityTest {
         add(1, "read", Type.INVOKE, 6_000);
         add(1, "read", Type.INFO, 7_000);
 
-        assertThat((Double) check(BOTH).details().get("errorsWithoutFault")).isEqualTo(0.01);
+        assertThat((Double) check(TWO_NODES).details().get("errorsWithoutFault"))
+                .isEqualTo(0.01);
 
         // 99 calls are too few for an error rate
         operations.subList(0, 2).clear();
-        assertThat(check(BOTH).details()).containsEntry("errorsWithoutFault", null);
+        assertThat(check(TWO_NODES).details()).containsEntry("errorsWithoutFault", null);
     }
 
     @Test
@@ -107,8 +108,9 @@ class AvailabilityTest {
         add(1, "write", Type.INVOKE, 3_010);
         add(1, "write", Type.INFO, 4_010);
 
-        assertThat(check(BOTH).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(part(check(BOTH).details(), "write").get("longestGapMs")).isEqualTo(1_000.0);
+        assertThat(check(TWO_NODES).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(part(check(TWO_NODES).details(), "write").get("longestGapMs"))
+                .isEqualTo(1_000.0);
     }
 
     @Test
@@ -121,14 +123,14 @@ class AvailabilityTest {
         add(1, "read", Type.INFO, 2_290);
         reads(0, 2_300, 3_000, 10);
         // When
-        Map<?, ?> fault = faults(check(BOTH)).get(0);
+        Map<?, ?> fault = faults(check(TWO_NODES)).get(0);
         // Then
         assertThat(fault.get("recoveryMs")).isEqualTo(301.0);
         assertThat(fault.get("downtimeMs")).isEqualTo(1_300.0);
     }
 
     @Test
-    void tellsTheNodesApart() {
+    void measuresEachNodeSeparately() {
         // Given n1 down for 500 ms while n2 serves
         reads(0, 0, 1_000, 10);
         reads(0, 1_500, 2_000, 10);
@@ -136,7 +138,7 @@ class AvailabilityTest {
         fault(1, "begun", 1_005);
         fault(1, "healed", 1_400);
         // When
-        Map<?, ?> fault = faults(check(BOTH)).get(0);
+        Map<?, ?> fault = faults(check(TWO_NODES)).get(0);
         // Then
         assertThat(fault.get("downtimeMs")).isEqualTo(10.0);
         assertThat(part(part(fault, "byNode"), "n1").get("downtimeMs")).isEqualTo(500.0);
@@ -145,7 +147,7 @@ class AvailabilityTest {
     }
 
     @Test
-    void tellsReadsAndWritesApart() {
+    void measuresReadsAndWritesSeparately() {
         // Given reads that succeed while writes fail
         reads(0, 0, 3_000, 10);
         calls(1, "write", Type.OK, 5, 1_000, 10);
@@ -154,7 +156,7 @@ class AvailabilityTest {
         fault(1, "begun", 1_000);
         fault(1, "healed", 2_000);
         // When
-        Map<?, ?> byF = part(faults(check(BOTH)).get(0), "byF");
+        Map<?, ?> byF = part(faults(check(TWO_NODES)).get(0), "byF");
         // Then
         assertThat(part(byF, "write").get("downtimeMs")).isEqualTo(1_010.0);
         assertThat(part(byF, "read").get("downtimeMs")).isEqualTo(10.0);
@@ -188,15 +190,15 @@ class AvailabilityTest {
         operations.replaceAll(
                 event -> event.process() == 1 ? event.withKeyAndValue(null, Map.of("serializable", true)) : event);
 
-        assertThat(part(check(BOTH).details(), "read").get("longestGapMs")).isEqualTo(2_000.0);
+        assertThat(part(check(TWO_NODES).details(), "read").get("longestGapMs")).isEqualTo(2_000.0);
     }
 
     @Test
-    void readsThatAreOnlyInvokedAtTheEndWereNotUnavailableBefore() {
+    void timeBeforeFirstReadIsNotReadUnavailability() {
         calls(1, "add", Type.OK, 0, 5_000, 10);
         reads(0, 5_010, 5_100, 10);
 
-        assertThat(part(check(BOTH).details(), "read").get("longestGapMs")).isEqualTo(10.0);
+        assertThat(part(check(TWO_NODES).details(), "read").get("longestGapMs")).isEqualTo(10.0);
     }
 
     @Test
@@ -207,32 +209,33 @@ class AvailabilityTest {
             operations.add(new Operation(0, (time + 1) * 1_000_000, 1, Type.FAIL, "acquire", null, null, "held"));
         }
 
-        assertThat(part(check(BOTH).details(), "write").get("longestGapMs")).isEqualTo(10.0);
+        assertThat(part(check(TWO_NODES).details(), "write").get("longestGapMs"))
+                .isEqualTo(10.0);
     }
 
     @Test
-    void leavesOutTimesInWhichNobodyAsked() {
+    void excludesIdleTime() {
         // Given a pause of five seconds before the final reads
         reads(0, 0, 1_000, 10);
         reads(0, 6_000, 6_100, 10);
         // When
-        CheckResult result = check(BOTH);
+        CheckResult result = check(TWO_NODES);
         // Then
         assertThat(result.details().get("longestGapMs")).isEqualTo(10.0);
     }
 
     @Test
-    void countsRefusalsAsDowntimeHoweverFastTheyAre() {
+    void countsFastFailuresAsDowntime() {
         reads(0, 0, 1_000, 10);
         calls(0, "read", Type.FAIL, 1_010, 4_000, 100);
         reads(0, 4_010, 4_100, 10);
         fault(1, "begun", 1_005);
         fault(1, "healed", 3_000);
-        assertThat((Double) faults(check(BOTH)).get(0).get("downtimeMs")).isBetween(3_000.0, 3_030.0);
+        assertThat((Double) faults(check(TWO_NODES)).get(0).get("downtimeMs")).isBetween(3_000.0, 3_030.0);
     }
 
     @Test
-    void overlappingFaultsShareTheirCalmNeighbours() {
+    void overlappingFaultsShareFaultFreeIntervals() {
         // Given
         reads(0, 0, 5_000, 10);
         fault(1, "begun", 1_000);
@@ -240,7 +243,7 @@ class AvailabilityTest {
         fault(1, "healed", 2_000);
         fault(2, "healed", 3_000);
         // When
-        List<Map<?, ?>> faults = faults(check(BOTH));
+        List<Map<?, ?>> faults = faults(check(TWO_NODES));
         // Then
         assertThat(part(faults.get(0), "after").get("lengthMs")).isEqualTo(2_000.0 + 1);
         assertThat(part(faults.get(1), "before").get("lengthMs")).isEqualTo(1_000.0);
@@ -252,7 +255,7 @@ class AvailabilityTest {
         reads(0, 0, 1_000, 10);
         fault(1, "begun", 500);
         // When
-        Map<?, ?> fault = faults(check(BOTH)).get(0);
+        Map<?, ?> fault = faults(check(TWO_NODES)).get(0);
         // Then
         assertThat(fault.get("healed")).isEqualTo(false);
         assertThat(fault.get("recoveryMs")).isNull();
@@ -262,22 +265,22 @@ class AvailabilityTest {
     @Test
     void reportsUnknownWhenNothingEverSucceeded() {
         calls(0, "read", Type.FAIL, 0, 100, 10);
-        assertThat(check(BOTH).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(check(TWO_NODES).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
     void reportsUnknownWhenTimesAreMissing() {
         operations.add(new Operation(0, -1, 0, Type.INVOKE, "read", null, null, null));
         operations.add(new Operation(1, -1, 0, Type.OK, "read", null, null, null));
-        assertThat(BOTH.check(History.of(operations), Budget.ofDefaults()).verdict())
+        assertThat(TWO_NODES.check(History.of(operations), Budget.ofDefaults()).verdict())
                 .isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
-    void leavesAsideWhatOtherToolsSayOfTheirNemesis() {
+    void ignoresNemesisOperationsOfOtherTools() {
         reads(0, 0, 1_000, 10);
         operations.add(new Operation(0, 0, Operation.NEMESIS, Type.INFO, "start", null, "majority", null));
-        assertThat(faults(check(BOTH))).isEmpty();
+        assertThat(faults(check(TWO_NODES))).isEmpty();
     }
 
     private CheckResult check(Availability availability) {

@@ -36,7 +36,7 @@ class BankTest {
             0 invoke read ~ 0 ok read 10                                                               | UNKNOWN
             0 invoke read ~ 0 ok read {"a":"10","b":0}                                                 | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text, initial()).verdict()).isEqualTo(expected);
     }
 
@@ -58,7 +58,7 @@ class BankTest {
     }
 
     @Test
-    void derivesNoBalancesFromAFirstReadThatAnotherContradicts() {
+    void derivesNoFinalBalancesWhenTotalsDisagree() {
         String text = "0 invoke read ~ 0 ok read {\"a\":3,\"b\":5}"
                 + " ~ 1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1} ~ 1 ok transfer"
                 + " ~ 2 invoke read ~ 2 ok read {\"a\":4,\"b\":6}";
@@ -72,7 +72,7 @@ class BankTest {
     }
 
     @Test
-    void theFirstReadMayBeOld() {
+    void allowsStaleFirstRead() {
         String text = "1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1} ~ 1 ok transfer"
                 + " ~ 0 invoke read ~ 0 ok read {\"a\":5,\"b\":5}"
                 + " ~ 1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":9} ~ 1 fail transfer"
@@ -83,7 +83,7 @@ class BankTest {
 
     /** Both transfers read 4 from b and write back their own sum, so one update of b is lost. */
     @Test
-    void showsTheTransfersBetweenTheLastRightTotalAndTheFirstWrongOne() {
+    void showsTransfersBeforeFirstWrongTotal() {
         String transfers = "1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1}"
                 + " ~ 2 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":2} ~ 1 ok transfer ~ 2 ok transfer";
         String wrong = " ~ 0 invoke read ~ 0 ok read {\"a\":3,\"b\":6}";

@@ -15,7 +15,7 @@ class CheckerCatalogTest {
     private static final CheckerOptions DEFAULTS = CheckerOptions.ofDefaults();
 
     @Test
-    void noCheckerCallsAHistoryValidInWhichNothingHappened() {
+    void everyCheckerReportsUnknownForEmptyHistory() {
         for (String name : CheckerCatalog.names()) {
             assertThat(verdict(CheckerCatalog.named(name, DEFAULTS), ""))
                     .as(name)
@@ -25,7 +25,7 @@ class CheckerCatalogTest {
 
     /** The history mixes the operations of many checkers, and every one of them is indeterminate. */
     @Test
-    void noCheckerConvictsUnknownOutcomes() {
+    void noCheckerReportsInvalidWhenAllOperationsAreIndeterminate() {
         String unknown = """
                 0 invoke read ~ 0 info read 5 ~ 1 invoke write 1 ~ 1 info write 1 ~ 2 invoke add 1 ~ 2 info add 1
                 3 invoke acquire ~ 3 info acquire 1 ~ 4 invoke release ~ 4 info release ~ 5 invoke enqueue 1 ~ 5 info enqueue 1
@@ -40,7 +40,7 @@ class CheckerCatalogTest {
     }
 
     @Test
-    void tellsModelsFromCheckersOfTheSameThing() {
+    void distinguishesModelsFromSpecializedCheckers() {
         assertThat(CheckerCatalog.named("counter", DEFAULTS).name()).isEqualTo("linearizable");
         assertThat(CheckerCatalog.named("counter-bounds", DEFAULTS).name()).isEqualTo("counter");
         assertThat(CheckerCatalog.named("set", DEFAULTS).name()).isEqualTo("linearizable");
@@ -48,16 +48,16 @@ class CheckerCatalogTest {
     }
 
     @Test
-    void knowsWhichOptionsWereGiven() {
-        assertThat(DEFAULTS.given()).isEmpty();
+    void listsOptionsThatDifferFromDefaults() {
+        assertThat(DEFAULTS.overrides()).isEmpty();
         assertThat(DEFAULTS.withInitial(1L)
                         .withConsistency(List.of("serializable"))
-                        .given())
+                        .overrides())
                 .containsExactly(CheckerOptions.Name.INITIAL, CheckerOptions.Name.CONSISTENCY);
     }
 
     @Test
-    void passesOptionsOn() {
+    void passesOptionsToChecker() {
         String read = "0 invoke read ~ 0 ok read 7".replace("~", "\n");
         String stale = "0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke read ~ 0 ok read [] ~ 0 invoke read ~ 0 ok read [1]"
                 .replace("~", "\n");
@@ -81,7 +81,7 @@ class CheckerCatalogTest {
     }
 
     @Test
-    void refusesWhatItDoesNotKnow() {
+    void rejectsUnknownNamesAndInvalidOptions() {
         assertThatThrownBy(() -> CheckerCatalog.named("regster", DEFAULTS))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'regster'")

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Call;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.Call;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -31,115 +31,115 @@ class ClaimsTest {
             "the acknowledged adds total (\\d+)(?:, and with (\\d+) indeterminate adds? the sum can be"
                     + " (only some values )?from (\\d+) to (\\d+))?";
 
-    private static final Claims CLAIMS = new Claims()
+    private static final MessageVerifier CLAIMS = new MessageVerifier()
             .add(
                     "Missing element: final read by process (\\d+) at \\S+ s did not return (\\d+), although (?:add|read)"
                             + " by process (\\d+) at \\S+ s had already (acknowledged|returned) it",
-                    (history, said) -> {
-                        Call read = last(history, said);
-                        return !holds(read, said.group(2))
+                    (history, match) -> {
+                        Call read = last(history, match);
+                        return !contains(read, match.group(2))
                                 && history.calls().stream()
-                                        .filter(call -> call.begun().process() == number(said, 3))
+                                        .filter(call -> call.invocation().process() == number(match, 3))
                                         .filter(call -> call.ok() && call.end() < read.begin())
-                                        .anyMatch(call -> said.group(4).equals("returned")
-                                                ? holds(call, said.group(2))
-                                                : call.begun().f().equals("add")
-                                                        && number(said, 2)
-                                                                == (Long) Objects.requireNonNull(call.begun()
+                                        .anyMatch(call -> match.group(4).equals("returned")
+                                                ? contains(call, match.group(2))
+                                                : call.invocation().f().equals("add")
+                                                        && number(match, 2)
+                                                                == (Long) Objects.requireNonNull(call.invocation()
                                                                         .value()));
                     })
-            .add("Wrong sum: final read by process (\\d+) at \\S+ s returned (\\d+), but " + SUMS, (history, said) -> {
-                long value = number(said, 2);
-                boolean outside = said.group(4) == null
-                        ? value != number(said, 3)
-                        : said.group(5) != null || value < number(said, 6) || value > number(said, 7);
+            .add("Wrong sum: final read by process (\\d+) at \\S+ s returned (\\d+), but " + SUMS, (history, match) -> {
+                long value = number(match, 2);
+                boolean outside = match.group(4) == null
+                        ? value != number(match, 3)
+                        : match.group(5) != null || value < number(match, 6) || value > number(match, 7);
                 return outside
-                        && Objects.equals(last(history, said).answer(), value)
+                        && Objects.equals(last(history, match).response(), value)
                         && !sums(history).contains(value)
-                        && right(history, said, 3);
+                        && sumsAreCorrect(history, match, 3);
             })
-            .add("(\\d+) final reads returned a valid sum; " + SUMS, (history, said) -> right(history, said, 2))
+            .add(
+                    "(\\d+) final reads returned a valid sum; " + SUMS,
+                    (history, match) -> sumsAreCorrect(history, match, 2))
             .add(
                     "(\\d+) final reads returned every previously known element; (\\d+) elements? in total",
-                    (history, said) -> history.ok("read").stream()
+                    (history, match) -> history.ok("read").stream()
                                             .filter(ClaimsTest::isFinal)
                                             .filter(read -> known(history, read.begin()).stream()
-                                                    .allMatch(element -> holds(read, element)))
+                                                    .allMatch(element -> contains(read, element)))
                                             .count()
-                                    == number(said, 1)
-                            && known(history, Long.MAX_VALUE).size() == number(said, 2));
+                                    == number(match, 1)
+                            && known(history, Long.MAX_VALUE).size() == number(match, 2));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void sayWhatIsTrue(boolean sets) {
+    void messagesHoldInHistory(boolean sets) {
         Checker checker = sets ? new ConvergentSet() : new ConvergentCounter();
         Set<String> kinds = new TreeSet<>();
         for (long seed = 0; seed < 500; seed++) {
             History history =
                     history(RandomGeneratorFactory.of("L64X128MixRandom").create(seed), sets);
             CheckResult result = checker.check(history, Budget.ofDefaults());
-            List<String> said = result.evidence().isEmpty()
+            List<String> match = result.evidence().isEmpty()
                     ? List.of(result.reason())
                     : result.evidence().stream().map(Evidence::contradiction).toList();
-            for (String sentence : said) {
-                CLAIMS.demand(history, sentence);
-                kinds.add(sentence.replaceAll("\\d+", "").replaceAll("(add|element)s", "$1"));
+            for (String message : match) {
+                CLAIMS.assertTrue(history, message);
+                kinds.add(message.replaceAll("\\d+", "").replaceAll("(add|element)s", "$1"));
             }
         }
         assertThat(kinds).hasSize(sets ? 3 : 6);
     }
 
-    private static long number(Matcher said, int group) {
-        return Long.parseLong(said.group(group));
+    private static long number(Matcher match, int group) {
+        return Long.parseLong(match.group(group));
     }
 
     private static boolean isFinal(Call read) {
-        return LastReads.FINAL.equals(read.begun().value());
+        return FinalReads.FINAL.equals(read.invocation().value());
     }
 
-    private static Call last(Facts history, Matcher said) {
+    private static Call last(CallHistory history, Matcher match) {
         return history.ok("read").stream()
-                .filter(read -> isFinal(read) && read.begun().process() == number(said, 1))
+                .filter(read -> isFinal(read) && read.invocation().process() == number(match, 1))
                 .reduce((first, last) -> last)
                 .orElseThrow();
     }
 
-    private static boolean holds(Call read, String element) {
-        return read.answer() instanceof List<?> list
+    private static boolean contains(Call read, String element) {
+        return read.response() instanceof List<?> list
                 && list.stream().anyMatch(each -> String.valueOf(each).equals(element));
     }
 
     /** Returns the elements that were acknowledged or read before a history index. */
-    private static Set<String> known(Facts history, long moment) {
+    private static Set<String> known(CallHistory history, long index) {
         Set<String> known = new TreeSet<>();
-        history.calls().stream()
-                .filter(call -> call.ok() && call.end() < moment)
-                .forEach(call -> {
-                    if (call.answer() instanceof List<?> list) {
-                        list.forEach(element -> known.add(String.valueOf(element)));
-                    } else {
-                        known.add(String.valueOf(call.begun().value()));
-                    }
-                });
+        history.calls().stream().filter(call -> call.ok() && call.end() < index).forEach(call -> {
+            if (call.response() instanceof List<?> list) {
+                list.forEach(element -> known.add(String.valueOf(element)));
+            } else {
+                known.add(String.valueOf(call.invocation().value()));
+            }
+        });
         return known;
     }
 
-    private static long sum(Facts history, Predicate<Call> which) {
+    private static long sum(CallHistory history, Predicate<Call> filter) {
         return history.effective("add").stream()
-                .filter(which)
-                .mapToLong(add -> (Long) Objects.requireNonNull(add.begun().value()))
+                .filter(filter)
+                .mapToLong(add -> (Long) Objects.requireNonNull(add.invocation().value()))
                 .sum();
     }
 
     /** Returns every possible sum, with each indeterminate add both included and excluded. */
-    private static Set<Long> sums(Facts history) {
+    private static Set<Long> sums(CallHistory history) {
         Set<Long> sums = Set.of(sum(history, Call::ok));
         for (Call add : history.effective("add")) {
             Set<Long> more = new TreeSet<>(sums);
             if (!add.ok()) {
                 more.addAll(sums.stream()
-                        .map(sum ->
-                                sum + (Long) Objects.requireNonNull(add.begun().value()))
+                        .map(sum -> sum
+                                + (Long) Objects.requireNonNull(add.invocation().value()))
                         .collect(Collectors.toSet()));
             }
             sums = more;
@@ -148,57 +148,57 @@ class ClaimsTest {
     }
 
     /** Returns whether the sums in a message are correct. They start at the given regex group. */
-    private static boolean right(Facts history, Matcher said, int group) {
+    private static boolean sumsAreCorrect(CallHistory history, Matcher match, int group) {
         TreeSet<Long> sums = new TreeSet<>(sums(history));
         long unknown =
                 history.effective("add").stream().filter(add -> !add.ok()).count();
-        return number(said, group) == sum(history, Call::ok)
-                && (said.group(group + 1) == null
+        return number(match, group) == sum(history, Call::ok)
+                && (match.group(group + 1) == null
                         ? unknown == 0
-                        : unknown == number(said, group + 1)
-                                && sums.first() == number(said, group + 3)
-                                && sums.last() == number(said, group + 4)
-                                && (said.group(group + 2) == null) == (sums.size() == sums.last() - sums.first() + 1));
+                        : unknown == number(match, group + 1)
+                                && sums.first() == number(match, group + 3)
+                                && sums.last() == number(match, group + 4)
+                                && (match.group(group + 2) == null) == (sums.size() == sums.last() - sums.first() + 1));
     }
 
     /** Generates six adds, some indeterminate, followed by three final reads that may each lose an add. */
     private static History history(RandomGenerator random, boolean sets) {
         List<Operation> operations = new ArrayList<>();
         List<Long> added = new ArrayList<>();
-        boolean forgets = random.nextBoolean();
+        boolean losesAdds = random.nextBoolean();
         for (long i = 0; i < 6; i++) {
             long value = sets ? i : 1 + random.nextInt(4);
-            boolean answered = random.nextInt(3) > 0;
+            boolean acknowledged = random.nextInt(3) > 0;
             boolean reads = random.nextInt(4) == 0;
             int process = random.nextInt(3) + (int) i * 3;
-            call(operations, process, "add", value, answered ? Type.OK : Type.INFO, value);
-            if (answered || random.nextBoolean()) {
+            call(operations, process, "add", value, acknowledged ? Type.OK : Type.INFO, value);
+            if (acknowledged || random.nextBoolean()) {
                 added.add(value);
             }
             if (reads) {
-                call(operations, process + 30, "read", null, Type.OK, answer(added, sets));
+                call(operations, process + 30, "read", null, Type.OK, response(added, sets));
             }
         }
         for (int process = 60; process < 63; process++) {
             List<Long> seen = new ArrayList<>(added);
-            if (forgets && !seen.isEmpty() && random.nextBoolean()) {
+            if (losesAdds && !seen.isEmpty() && random.nextBoolean()) {
                 seen.remove(random.nextInt(seen.size()));
             }
-            call(operations, process, "read", LastReads.FINAL, Type.OK, answer(seen, sets));
+            call(operations, process, "read", FinalReads.FINAL, Type.OK, response(seen, sets));
         }
         return History.of(operations);
     }
 
-    private static Object answer(List<Long> seen, boolean sets) {
+    private static Object response(List<Long> seen, boolean sets) {
         return sets
                 ? List.copyOf(seen)
                 : (Object) seen.stream().mapToLong(each -> each).sum();
     }
 
     private static void call(
-            List<Operation> operations, int process, String f, Object asked, Type type, Object answer) {
+            List<Operation> operations, int process, String f, Object request, Type type, Object response) {
         long index = operations.size();
-        operations.add(new Operation(index, index, process, Type.INVOKE, f, null, asked, null));
-        operations.add(new Operation(index + 1, index + 1, process, type, f, null, answer, null));
+        operations.add(new Operation(index, index, process, Type.INVOKE, f, null, request, null));
+        operations.add(new Operation(index + 1, index + 1, process, type, f, null, response, null));
     }
 }

@@ -25,7 +25,7 @@ class ConvergenceTest {
             0 invoke add 1 ~ 0 info add 1                                 | []     | VALID
             0 invoke add 1 ~ 1 invoke read ~ 1 ok read [1] ~ 0 info add 1 | []     | INVALID
             """)
-    void wantsEveryKnownElementInTheLastRead(String before, String read, Verdict expected) {
+    void requiresEveryKnownElementInFinalRead(String before, String read, Verdict expected) {
         assertThat(check(new ConvergentSet(), before + FINAL.replace("0 ", "2 ") + read)
                         .verdict())
                 .isEqualTo(expected);
@@ -41,7 +41,7 @@ class ConvergenceTest {
             0 invoke add 3 ~ 0 ok add 3 ~ 0 invoke add 5 ~ 0 info add 5     | 5  | INVALID
             0 invoke add 3 ~ 0 ok add 3 ~ 0 invoke add -4 ~ 0 info add -4   | -1 | VALID
             """)
-    void wantsASumThatTheAdditionsCanMake(String before, String read, Verdict expected) {
+    void requiresReachableSumInFinalRead(String before, String read, Verdict expected) {
         assertThat(check(new ConvergentCounter(), before + FINAL.replace("0 ", "2 ") + read)
                         .verdict())
                 .isEqualTo(expected);
@@ -58,7 +58,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void isUnknownWhenOneReaderGotNoAnswer() {
+    void isUnknownWhenFinalReadOfOneProcessFails() {
         String text = "0 invoke add 3 ~ 0 ok add 3" + FINAL + "3 ~ 1 invoke read \"final\" ~ 1 fail read";
 
         CheckResult result = check(new ConvergentCounter(), text);

@@ -45,12 +45,12 @@ class CounterBoundsTest {
             0 invoke read ~ 0 fail read 7                                                             | UNKNOWN
             0 invoke read ~ 0 info read 7                                                             | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text, 0).verdict()).isEqualTo(expected);
     }
 
     @Test
-    void saysWhatTheCounterMustHaveBeen() {
+    void reportsViolatedBound() {
         CheckResult result = check("0 invoke add 2 ~ 0 ok add 2 ~ 1 invoke read ~ 1 ok read 11", 10);
 
         assertThat(result.reason())

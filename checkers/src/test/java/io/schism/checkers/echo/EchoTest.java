@@ -16,7 +16,7 @@ class EchoTest {
             0 invoke echo 7 ~ 0 ok echo "7"    | INVALID
             0 invoke echo 7 ~ 0 fail echo      | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(new Echo()
                         .check(Lines.history(text.replace('~', '\n')), Budget.ofDefaults())
                         .verdict())

@@ -31,7 +31,7 @@ class ElectionTest {
             0 invoke look ~ 0 ok look {"term":1,"leader":null}                                                                           | UNKNOWN
             0 invoke look ~ 0 fail look {"term":1,"leader":"a"}                                                                          | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 

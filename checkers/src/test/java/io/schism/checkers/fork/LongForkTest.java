@@ -41,13 +41,13 @@ class LongForkTest {
         "2,null,null,1,INVALID",
         "2,null,3,1,INVALID",
     })
-    void judgesTwoReads(String x0, String y0, String x1, String y1, Verdict expected) {
+    void returnsExpectedVerdictForTwoReads(String x0, String y0, String x1, String y1, Verdict expected) {
         assertThat(check(WRITES + read(0, "ok", x0, y0) + read(1, "ok", x1, y1)).verdict())
                 .isEqualTo(expected);
     }
 
     @Test
-    void ignoresReadsThatDidNotReturn() {
+    void ignoresFailedAndIndeterminateReads() {
         assertThat(check(WRITES + read(0, "ok", "1", "null") + read(1, "info", "null", "1"))
                         .verdict())
                 .isEqualTo(Verdict.VALID);
@@ -55,17 +55,17 @@ class LongForkTest {
     }
 
     @Test
-    void doesNotAskWhereValuesComeFromWhenNoWriteWasRecorded() {
+    void acceptsAnyValueWhenHistoryHasNoWrites() {
         assertThat(check(read(0, "ok", "1", "1")).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
-    void isUnknownWhereNoReadSawAWrite() {
+    void reportsUnknownWhenNoReadObservedAWrite() {
         assertThat(check(WRITES + read(0, "ok", "null", "null")).reason()).contains("no read observed a write");
     }
 
     @Test
-    void convictsAReadOfAFailedWrite() {
+    void detectsReadOfFailedWrite() {
         CheckResult result = check(
                 "8 invoke write [[\"w\",\"x\",1]]\n8 fail write [[\"w\",\"x\",1]]\n" + read(0, "ok", "1", "null"));
 
@@ -73,7 +73,7 @@ class LongForkTest {
     }
 
     @Test
-    void refusesKeysThatAreWrittenTwice() {
+    void reportsUnknownWhenKeyIsWrittenTwice() {
         CheckResult result = check(WRITES + "7 invoke write [[\"w\",\"x\",2]]\n7 ok write [[\"w\",\"x\",2]]\n"
                 + read(0, "ok", "1", "null"));
 

@@ -19,10 +19,10 @@ class CorpusReadingTest {
     /** A malformed upstream file: in this Elle test, process 0 invokes twice without completing. */
     private static final String NOT_PAIRABLE = "rw-register-checker-test-initial-state.jsonl";
 
-    private static List<Path> files(String ending) throws IOException {
+    private static List<Path> files(String suffix) throws IOException {
         assumeThat(CORPUS).as("corpus directory next to the repository").isDirectory();
         try (Stream<Path> files = Files.walk(CORPUS)) {
-            return files.filter(file -> file.toString().endsWith(ending))
+            return files.filter(file -> file.toString().endsWith(suffix))
                     .sorted()
                     .toList();
         }
@@ -41,7 +41,7 @@ class CorpusReadingTest {
     }
 
     @Test
-    void readsTheSameFromEdnAndJson() throws IOException {
+    void ednAndJsonYieldSameOperations() throws IOException {
         for (Path edn : files(".edn")) {
             Path json = Path.of(edn.toString().replaceAll("\\.edn$", ".jsonl"));
             List<Operation> fromEdn = HistoryReader.read(edn).operations();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryReaderTest {
     @Test
-    void aCompletionHasTheKeyOfItsInvocation() {
+    void completionInheritsKeyOfInvocation() {
         assertThat(Lines.history("0 invoke read [x] null\n0 ok read 1").get(1).key())
                 .isEqualTo("x");
         assertThatThrownBy(() -> Lines.history("0 invoke read [x] null\n0 ok read [y] 1"))
@@ -67,7 +67,7 @@ class HistoryReaderTest {
         return HistoryReader.read(new ByteArrayInputStream(bytes), name, options);
     }
 
-    private static byte[] zipped(String text) throws IOException {
+    private static byte[] gzip(String text) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(out)) {
             zip.write(text.getBytes(StandardCharsets.UTF_8));
@@ -91,11 +91,11 @@ class HistoryReaderTest {
                 .isEqualTo(operations);
         assertThat(read("no name", MAPS)).isEqualTo(operations);
         assertThat(read("no name", "[" + MAPS + "]")).isEqualTo(operations);
-        assertThat(read("h.jsonl.gz", zipped(LINES), HistoryOptions.ofDefaults())
+        assertThat(read("h.jsonl.gz", gzip(LINES), HistoryOptions.ofDefaults())
                         .history()
                         .operations())
                 .isEqualTo(operations);
-        assertThat(read("h.edn.gz", zipped(MAPS), HistoryOptions.ofDefaults())
+        assertThat(read("h.edn.gz", gzip(MAPS), HistoryOptions.ofDefaults())
                         .history()
                         .operations())
                 .isEqualTo(operations);
@@ -109,7 +109,7 @@ class HistoryReaderTest {
     }
 
     @Test
-    void fillsInIndexAndTimeWhereTheLineHasNone() throws IOException {
+    void defaultsMissingIndexAndTime() throws IOException {
         List<Operation> operations = read("h.edn", "{:process 4 :type :invoke :f :read :value nil}");
 
         assertThat(operations)
@@ -117,14 +117,14 @@ class HistoryReaderTest {
     }
 
     @Test
-    void takesATransactionForOneWithoutItsName() throws IOException {
+    void infersTxnWhenFIsMissing() throws IOException {
         assertThat(read("h.edn", "{:index 0 :process 1 :type :invoke :value [[:append 253 1] [:r 5 nil]]}"))
                 .extracting(Operation::f)
                 .containsExactly("txn");
     }
 
     @Test
-    void leavesFieldsAsideThatAreNoneOfAnOperations() throws IOException {
+    void ignoresUnknownFields() throws IOException {
         assertThat(read(
                         "h.jsonl",
                         "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"debug\":{\"a\":[1]},\"value\":1}"))
@@ -144,7 +144,7 @@ class HistoryReaderTest {
     }
 
     @Test
-    void splitsIndependentTuplesOnlyWhenToldTo() throws IOException {
+    void splitsIndependentTuplesOnlyWhenEnabled() throws IOException {
         String text = "{:process 0, :type :invoke, :f :cas, :value [3 [1 2]]}";
 
         assertThat(read("h.edn", text).get(0).key()).isNull();
@@ -160,7 +160,7 @@ class HistoryReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "[]", " [ ] "})
-    void readsAHistoryOfNothing(String text) throws IOException {
+    void readsEmptyHistory(String text) throws IOException {
         assertThat(read("h.jsonl", text)).isEmpty();
         assertThat(read("h.edn", text)).isEmpty();
     }
@@ -192,7 +192,7 @@ class HistoryReaderTest {
             [{:process 0, :type :invoke, :f :read}] 7                                                  | h:1:39: unexpected content after
             {:process 0, :type :invoke, :f :read} :x                                                   | h:1:39: expected an operation
             """)
-    void namesLineAndColumnOfWhatCannotBeRead(String text, String message) {
+    void reportsLineAndColumnOfParseError(String text, String message) {
         assertThatThrownBy(() -> read("h", text.replace('~', '\n')))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageStartingWith("h:")
@@ -201,7 +201,7 @@ class HistoryReaderTest {
     }
 
     @Test
-    void refusesTextThatIsNotUtf8() {
+    void rejectsInvalidUtf8() {
         byte[] latin = "{:process 0, :type :invoke, :f :read, :value \"\u00e9\"}".getBytes(StandardCharsets.ISO_8859_1);
 
         assertThatThrownBy(() -> read("h.edn", latin, HistoryOptions.ofDefaults()))
@@ -210,22 +210,22 @@ class HistoryReaderTest {
     }
 
     @Test
-    void refusesAGzipThatIsCutOff() throws IOException {
-        byte[] whole = zipped(LINES.repeat(50));
+    void rejectsTruncatedGzip() throws IOException {
+        byte[] fullBytes = gzip(LINES.repeat(50));
 
-        assertThatThrownBy(
-                        () -> read("h.jsonl.gz", Arrays.copyOf(whole, whole.length - 12), HistoryOptions.ofDefaults()))
+        assertThatThrownBy(() -> read(
+                        "h.jsonl.gz", Arrays.copyOf(fullBytes, fullBytes.length - 12), HistoryOptions.ofDefaults()))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageContaining("corrupt or truncated");
     }
 
     @Test
-    void dropsATornEndAtEveryByteOnlyWhenToldTo() throws IOException {
-        byte[] whole = LINES.getBytes(StandardCharsets.UTF_8);
+    void dropsTornEndAtAnyByteOnlyWhenEnabled() throws IOException {
+        byte[] fullBytes = LINES.getBytes(StandardCharsets.UTF_8);
         int lastLine = LINES.stripTrailing().lastIndexOf('\n') + 1;
         HistoryOptions tolerant = HistoryOptions.ofDefaults().withTolerateTornEnd(true);
-        for (int length = lastLine + 1; length < whole.length - 1; length++) {
-            byte[] torn = Arrays.copyOf(whole, length);
+        for (int length = lastLine + 1; length < fullBytes.length - 1; length++) {
+            byte[] torn = Arrays.copyOf(fullBytes, length);
 
             RecordedHistory read = read("h.jsonl", torn, tolerant);
 
@@ -235,22 +235,22 @@ class HistoryReaderTest {
             assertThatThrownBy(() -> read("h.jsonl", torn, HistoryOptions.ofDefaults()))
                     .hasMessageContaining("the last line is incomplete");
         }
-        assertThat(read("h.jsonl", Arrays.copyOf(whole, whole.length - 1), tolerant)
+        assertThat(read("h.jsonl", Arrays.copyOf(fullBytes, fullBytes.length - 1), tolerant)
                         .history()
                         .size())
                 .isEqualTo(3);
-        assertThat(read("h.jsonl", whole, tolerant).dropped()).isEmpty();
+        assertThat(read("h.jsonl", fullBytes, tolerant).dropped()).isEmpty();
     }
 
     @Test
-    void reportsAMalformedLineBeforeTheLastAlsoWhenTornEndsAreTolerated() {
+    void rejectsMalformedCompleteLineEvenWhenTornEndIsTolerated() {
         byte[] text = (LINES + "{\"process\":\n" + LINES).getBytes(StandardCharsets.UTF_8);
-        byte[] ended = (LINES + "{\"process\":7 8}\n").getBytes(StandardCharsets.UTF_8);
+        byte[] terminatedLine = (LINES + "{\"process\":7 8}\n").getBytes(StandardCharsets.UTF_8);
         HistoryOptions tolerant = HistoryOptions.ofDefaults().withTolerateTornEnd(true);
 
         assertThatThrownBy(() -> read("h.jsonl", text, tolerant))
                 .hasMessageContaining("h.jsonl:6:1: invalid JSON")
                 .hasMessageEndingWith("this one begins at line 4");
-        assertThatThrownBy(() -> read("h.jsonl", ended, tolerant)).hasMessageContaining("h.jsonl:4:");
+        assertThatThrownBy(() -> read("h.jsonl", terminatedLine, tolerant)).hasMessageContaining("h.jsonl:4:");
     }
 }

@@ -19,34 +19,34 @@ class HugeHistoryTest {
     private static final long LINES = 10_000_000;
 
     /** A stream that generates its lines on demand. */
-    private static final class Made extends InputStream {
+    private static final class GeneratedStream extends InputStream {
         private final LongFunction<String> line;
         private byte[] current = new byte[0];
-        private int place;
+        private int cursor;
         private long next;
 
-        Made(LongFunction<String> line) {
+        GeneratedStream(LongFunction<String> line) {
             this.line = line;
         }
 
         @Override
         public int read() {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            byte[] singleByte = new byte[1];
+            return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xff;
         }
 
         @Override
         public int read(byte[] buffer, int offset, int length) {
-            if (place == current.length) {
+            if (cursor == current.length) {
                 if (next == LINES) {
                     return -1;
                 }
                 current = line.apply(next++).getBytes(StandardCharsets.UTF_8);
-                place = 0;
+                cursor = 0;
             }
-            int count = Math.min(length, current.length - place);
-            System.arraycopy(current, place, buffer, offset, count);
-            place += count;
+            int count = Math.min(length, current.length - cursor);
+            System.arraycopy(current, cursor, buffer, offset, count);
+            cursor += count;
             return count;
         }
     }
@@ -67,7 +67,7 @@ class HugeHistoryTest {
     @Test
     void readsTenMillionLinesOfJson() throws IOException {
         History history = HistoryReader.read(
-                        new Made(HugeHistoryTest::register), "h.jsonl", HistoryOptions.ofDefaults())
+                        new GeneratedStream(HugeHistoryTest::register), "h.jsonl", HistoryOptions.ofDefaults())
                 .history();
 
         assertThat(history.size()).isEqualTo((int) LINES);
@@ -83,7 +83,7 @@ class HugeHistoryTest {
                 .isGreaterThan(7L << 30);
 
         History history = HistoryReader.read(
-                        new Made(HugeHistoryTest::transaction), "h.edn", HistoryOptions.ofDefaults())
+                        new GeneratedStream(HugeHistoryTest::transaction), "h.edn", HistoryOptions.ofDefaults())
                 .history();
 
         assertThat(history.size()).isEqualTo((int) LINES);

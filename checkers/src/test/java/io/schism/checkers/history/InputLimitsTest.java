@@ -32,7 +32,7 @@ class InputLimitsTest {
     }
 
     @Test
-    void refusesALineWithoutEnd() {
+    void rejectsOverlongLine() {
         Reader endless = new Reader() {
             @Override
             public int read(char[] buffer, int offset, int length) {

@@ -31,7 +31,7 @@ class JsonBlocksTest {
             "[]",
             "{}",
             "123456789012345678901234567890");
-    private static final String ODD = "{}[]\",:\\\n 0-e\u0000";
+    private static final String MUTATION_CHARACTERS = "{}[]\",:\\\n 0-e\u0000";
 
     @TempDir
     Path directory;
@@ -54,7 +54,7 @@ class JsonBlocksTest {
         return text.toString();
     }
 
-    private static Optional<List<Operation>> simply(byte[] bytes) throws IOException {
+    private static Optional<List<Operation>> readSequentially(byte[] bytes) throws IOException {
         try {
             return Optional.of(HistoryReader.read(new ByteArrayInputStream(bytes), "h", HistoryOptions.ofDefaults())
                     .history()
@@ -64,31 +64,32 @@ class JsonBlocksTest {
         }
     }
 
-    private static Optional<List<Operation>> inBlocks(byte[] bytes, int size) {
+    private static Optional<List<Operation>> readInBlocks(byte[] bytes, int size) {
         return JsonBlocks.read(new ByteArrayInputStream(bytes), size, HistoryOptions.ofDefaults());
     }
 
     @Test
-    void readsTheSameWhateverTheBlocks() throws IOException {
-        int compared = 0;
+    void resultIsIndependentOfBlockSize() throws IOException {
+        int comparisons = 0;
         for (int seed = 0; seed < 2000; seed++) {
             Random random = new Random(seed);
             byte[] bytes = lines(random).getBytes(StandardCharsets.UTF_8);
             if (bytes.length > 0 && random.nextBoolean()) {
-                bytes[random.nextInt(bytes.length)] = (byte) ODD.charAt(random.nextInt(ODD.length()));
+                bytes[random.nextInt(bytes.length)] =
+                        (byte) MUTATION_CHARACTERS.charAt(random.nextInt(MUTATION_CHARACTERS.length()));
             }
 
-            Optional<List<Operation>> read = inBlocks(bytes, 1 + random.nextInt(400));
+            Optional<List<Operation>> read = readInBlocks(bytes, 1 + random.nextInt(400));
 
-            if (read.isPresent() && paired(read.get())) {
-                assertThat(read).as("seed " + seed).isEqualTo(simply(bytes));
-                compared++;
+            if (read.isPresent() && canBePaired(read.get())) {
+                assertThat(read).as("seed " + seed).isEqualTo(readSequentially(bytes));
+                comparisons++;
             }
         }
-        assertThat(compared).isGreaterThan(500);
+        assertThat(comparisons).isGreaterThan(500);
     }
 
-    private static boolean paired(List<Operation> operations) {
+    private static boolean canBePaired(List<Operation> operations) {
         try {
             return History.of(operations).size() == operations.size();
         } catch (MalformedHistoryException unpaired) {
@@ -97,12 +98,12 @@ class JsonBlocksTest {
     }
 
     @Test
-    void givesSoundLinesBackWithoutASecondReading() {
+    void readsWellFormedLinesWithoutFallback() {
         String line =
                 "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}\n";
         byte[] bytes = line.repeat(50).getBytes(StandardCharsets.UTF_8);
 
-        assertThat(inBlocks(bytes, 64))
+        assertThat(readInBlocks(bytes, 64))
                 .hasValueSatisfying(operations -> assertThat(operations)
                         .hasSize(100)
                         .extracting(Operation::index)
@@ -111,19 +112,19 @@ class JsonBlocksTest {
     }
 
     @Test
-    void leavesAFileOfOneLineToTheSimpleWay() {
+    void fallsBackForSingleLineFile() {
         byte[] line = " ".repeat(40_000_000).getBytes(StandardCharsets.UTF_8);
 
-        assertThat(inBlocks(line, 1000)).isEmpty();
+        assertThat(readInBlocks(line, 1000)).isEmpty();
     }
 
     @Test
-    void leavesAMarkOfTheEncodingInTheMiddleToTheSimpleWay() throws IOException {
+    void fallsBackForByteOrderMarkInsideFile() throws IOException {
         String line = "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n";
         byte[] bytes = (line + "\uFEFF" + line.replace("0", "1")).getBytes(StandardCharsets.UTF_8);
 
-        assertThat(simply(bytes)).isEmpty();
-        assertThat(inBlocks(bytes, line.length())).isEmpty();
+        assertThat(readSequentially(bytes)).isEmpty();
+        assertThat(readInBlocks(bytes, line.length())).isEmpty();
     }
 
     @ParameterizedTest
@@ -133,7 +134,7 @@ class JsonBlocksTest {
                 "{\"process\":\n",
                 "{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}\n"
             })
-    void saysOfALongFileWhatItSaysOfAShortOne(String malformed) throws IOException {
+    void reportsSameErrorForLargeAndSmallFiles(String malformed) throws IOException {
         String pair =
                 "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}\n";
         String text = pair.repeat(30_000) + malformed + pair;

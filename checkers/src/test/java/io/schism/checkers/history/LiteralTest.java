@@ -27,19 +27,20 @@ class LiteralTest {
             rw-register | txn [["w","x",1]]      | txn [["r","x",null]]   | txn [["r","x","1"]]  | as "1" and T2 wrote the later version 1
             watch       | put {"key":"k","value":1,"revision":2} | watch {} | watch {"responses":[{"events":[{"key":"k","type":"put","value":"1","revision":2}]}]} | PUT k="1" at revision 2, but another response has PUT k=1
             """)
-    void tellsTextsFromNumbersInEverySentence(String checker, String write, String ask, String answer, String words) {
+    void distinguishesStringsFromNumbersInMessages(
+            String checker, String write, String request, String response, String expectedMessage) {
         History history =
-                Lines.history("0 invoke %s\n0 ok %s\n1 invoke %s\n1 ok %s".formatted(write, write, ask, answer));
+                Lines.history("0 invoke %s\n0 ok %s\n1 invoke %s\n1 ok %s".formatted(write, write, request, response));
 
         CheckResult result =
                 CheckerCatalog.named(checker, CheckerOptions.ofDefaults()).check(history, Budget.ofDefaults());
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains(words);
+        assertThat(result.reason()).contains(expectedMessage);
     }
 
     @Test
-    void quotesOnlyWhatReadsLikeAnotherValue() {
+    void quotesOnlyAmbiguousStrings() {
         assertThat(Literal.of(Arrays.asList(
                         "a b", "", "null", null, "-1.5", -1.5, "1a", "[1]", List.of("2"), Map.of("k", "3"))))
                 .isEqualTo("[a b, \"\", \"null\", null, \"-1.5\", -1.5, 1a, \"[1]\", [\"2\"], {k=\"3\"}]");

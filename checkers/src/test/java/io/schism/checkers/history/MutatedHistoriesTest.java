@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Mutates valid files and checks that each is either read or rejected with a one-line error that gives the location.
  */
 class MutatedHistoriesTest {
-    private static final String ODD = "{}[]()\",:;#_^'\\\n\t @~/<>09aNM-.\u0000\u00ff";
+    private static final String MUTATION_CHARACTERS = "{}[]()\",:;#_^'\\\n\t @~/<>09aNM-.\u0000\u00ff";
 
     private static final String EDN = """
             [#jepsen.history.Op{:index 0, :time 10, :process 0, :type :invoke, :f :txn, :value [[:append 9 1] [:r 9 nil]]}
@@ -34,34 +34,35 @@ class MutatedHistoriesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {EDN, JSON, TEXT})
-    void neverBreakTheReader(String sound) throws IOException {
-        byte[] bytes = sound.getBytes(StandardCharsets.UTF_8);
-        int read = 0;
+    void readsOrRejectsMutatedFile(String validHistory) throws IOException {
+        byte[] bytes = validHistory.getBytes(StandardCharsets.UTF_8);
+        int acceptedCount = 0;
         for (int seed = 0; seed < 20_000; seed++) {
             byte[] mutant = mutate(bytes, new Random(seed));
             try {
                 HistoryReader.read(new ByteArrayInputStream(mutant), "h", HistoryOptions.ofDefaults());
-                read++;
+                acceptedCount++;
             } catch (MalformedHistoryException e) {
                 assertThat(e.getMessage()).as("seed " + seed).startsWith("h").hasLineCount(1);
             } catch (RuntimeException | StackOverflowError e) {
                 throw new AssertionError("seed " + seed + ": " + new String(mutant, StandardCharsets.ISO_8859_1), e);
             }
         }
-        assertThat(read).isPositive();
+        assertThat(acceptedCount).isPositive();
     }
 
     /** Returns a copy with one to three ranges deleted, duplicated or overwritten. */
-    private static byte[] mutate(byte[] sound, Random random) {
-        StringBuilder text = new StringBuilder(new String(sound, StandardCharsets.ISO_8859_1));
+    private static byte[] mutate(byte[] validHistory, Random random) {
+        StringBuilder text = new StringBuilder(new String(validHistory, StandardCharsets.ISO_8859_1));
         for (int i = random.nextInt(3); i >= 0; i--) {
             int from = random.nextInt(text.length());
             int to = Math.min(text.length(), from + 1 + random.nextInt(random.nextBoolean() ? 2 : 40));
             switch (random.nextInt(4)) {
                 case 0 -> text.delete(from, to);
                 case 1 -> text.insert(random.nextInt(text.length()), text.substring(from, to));
-                case 2 -> text.setCharAt(from, ODD.charAt(random.nextInt(ODD.length())));
-                default -> text.insert(from, ODD.charAt(random.nextInt(ODD.length())));
+                case 2 ->
+                    text.setCharAt(from, MUTATION_CHARACTERS.charAt(random.nextInt(MUTATION_CHARACTERS.length())));
+                default -> text.insert(from, MUTATION_CHARACTERS.charAt(random.nextInt(MUTATION_CHARACTERS.length())));
             }
             if (text.isEmpty()) {
                 break;

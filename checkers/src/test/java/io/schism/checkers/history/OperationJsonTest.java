@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OperationJsonTest {
-    private static byte[] written(List<Operation> operations) throws IOException {
+    private static byte[] serialize(List<Operation> operations) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (JsonGenerator generator = new JsonFactory().createGenerator(out).setRootValueSeparator(null)) {
             for (Operation operation : operations) {
@@ -34,13 +34,13 @@ class OperationJsonTest {
     }
 
     @Test
-    void writesOneOperationALine() throws IOException {
+    void writesOneOperationPerLine() throws IOException {
         List<Operation> operations = List.of(
                 new Operation(0, 5, 2, Operation.Type.INVOKE, "cas", 7L, List.of(1L, 2L), null),
                 new Operation(1, -1, Operation.NEMESIS, Operation.Type.INFO, "kill", null, null, null),
                 new Operation(2, 9, 2, Operation.Type.INFO, "cas", 7L, List.of(1L, 2L), "timeout"));
 
-        assertThat(new String(written(operations), StandardCharsets.UTF_8)).isEqualTo("""
+        assertThat(new String(serialize(operations), StandardCharsets.UTF_8)).isEqualTo("""
             {"index":0,"time":5,"process":2,"type":"invoke","f":"cas","key":7,"value":[1,2]}
             {"index":1,"process":"nemesis","type":"info","f":"kill","value":null}
             {"index":2,"time":9,"process":2,"type":"info","f":"cas","key":7,"value":[1,2],"error":"timeout"}
@@ -49,7 +49,7 @@ class OperationJsonTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void readsBackWhatWasWritten(long seed) throws IOException {
+    void roundTripsRandomOperations(long seed) throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
@@ -67,7 +67,7 @@ class OperationJsonTest {
         }
 
         List<Operation> read = HistoryReader.read(
-                        new ByteArrayInputStream(written(operations)), "h.jsonl", HistoryOptions.ofDefaults())
+                        new ByteArrayInputStream(serialize(operations)), "h.jsonl", HistoryOptions.ofDefaults())
                 .history()
                 .operations();
 
@@ -94,11 +94,11 @@ class OperationJsonTest {
     }
 
     @Test
-    void refusesValuesThatWouldComeBackAsAnotherType() {
+    void rejectsValuesThatDoNotRoundTrip() {
         for (Object value : new Object[] {1, 1.5f, Double.NaN, 'x', new int[0], Map.of(1L, 2L)}) {
             Operation operation = new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, value, null);
 
-            assertThatThrownBy(() -> written(List.of(operation)))
+            assertThatThrownBy(() -> serialize(List.of(operation)))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("cannot be written to a history; use ");
         }

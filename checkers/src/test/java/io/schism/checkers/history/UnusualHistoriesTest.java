@@ -30,7 +30,7 @@ class UnusualHistoriesTest {
     }
 
     /** Returns the process, type, f and value of each operation. */
-    private static List<String> words(String text) throws IOException {
+    private static List<String> summarize(String text) throws IOException {
         return read(text).stream()
                 .map(operation -> operation.process() + " " + operation.type().word() + " " + operation.f() + " "
                         + operation.value())
@@ -81,16 +81,17 @@ class UnusualHistoriesTest {
                 "(fn* [x] (+ x 1))",
                 "\"a \\\" quote, a \\\\ and a \\u00e9\"",
             })
-    void aValueThatNoCheckerUsesStopsNothing(String odd) throws IOException {
-        List<String> right = List.of("0 invoke read null", "0 ok read 1");
+    void toleratesMalformedUnusedEdnValue(String unusualValue) throws IOException {
+        List<String> expected = List.of("0 invoke read null", "0 ok read 1");
 
-        assertThat(words("{:process 0, :type :invoke, :f :read, :value nil, :spare " + odd + "}\n" + "{:debug " + odd
-                        + " :process 0, :type :ok, :f :read, :value 1, :error " + odd + "}"))
-                .isEqualTo(right);
+        assertThat(summarize("{:process 0, :type :invoke, :f :read, :value nil, :spare " + unusualValue + "}\n"
+                        + "{:debug " + unusualValue + " :process 0, :type :ok, :f :read, :value 1, :error "
+                        + unusualValue + "}"))
+                .isEqualTo(expected);
         assertThat(read("{:process 0, :type :invoke, :f :read, :value nil}\n"
-                        + "{:process :nemesis, :type :info, :f :start, :value " + odd + "}\n"
-                        + "{:value " + odd + ", :type :info, :f :start, :process :clock-nemesis}\n"
-                        + "{:value " + odd + ", :type :info, :f :start, :process :packets}\n"
+                        + "{:process :nemesis, :type :info, :f :start, :value " + unusualValue + "}\n"
+                        + "{:value " + unusualValue + ", :type :info, :f :start, :process :clock-nemesis}\n"
+                        + "{:value " + unusualValue + ", :type :info, :f :start, :process :packets}\n"
                         + "{:process 0, :type :ok, :f :read, :value 1}"))
                 .extracting(Operation::process)
                 .containsExactly(0, -1, -1, -1, 0);
@@ -107,17 +108,19 @@ class UnusualHistoriesTest {
                 "[[[{\"b\":null}]]]",
                 "\"\\u0000\"",
             })
-    void theSameHoldsForJson(String odd) throws IOException {
-        assertThat(words("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"spare\":" + odd + "}\n"
-                        + "{\"spare\":" + odd + ",\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":1,\"error\":"
-                        + odd
-                        + "}\n{\"value\":" + odd + ",\"type\":\"info\",\"process\":\"nemesis\",\"f\":\"start\"}"))
+    void toleratesMalformedUnusedJsonValue(String unusualValue) throws IOException {
+        assertThat(summarize("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"spare\":" + unusualValue + "}\n"
+                        + "{\"spare\":" + unusualValue
+                        + ",\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":1,\"error\":"
+                        + unusualValue
+                        + "}\n{\"value\":" + unusualValue
+                        + ",\"type\":\"info\",\"process\":\"nemesis\",\"f\":\"start\"}"))
                 .startsWith("0 invoke read null", "0 ok read 1")
                 .hasSize(3);
     }
 
     @Test
-    void numbersThatAreTooLargeAreEqualOnlyToThemselves() throws IOException {
+    void oversizedNumbersStayDistinct() throws IOException {
         String text = "{\"process\":0,\"type\":\"invoke\",\"f\":\"generate\",\"value\":[18446744073709551615,"
                 + "18446744073709551614,0.12345678901234567890,0.12345678901234567891,1.5]}";
         Object json = read(text).get(0).value();
@@ -128,7 +131,7 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void equalSetsAreEqualInWhateverOrderTheyWerePrinted() throws IOException {
+    void setsAreEqualRegardlessOfPrintOrder() throws IOException {
         assertThat(read("{:process 0, :type :invoke, :f :write, :value #{:b 10 9 \"a\"}}")
                         .get(0)
                         .value())
@@ -148,7 +151,7 @@ class UnusualHistoriesTest {
         "UTF-8, txt",
         "UTF-16LE, txt"
     })
-    void readsMarksOfTheEncodingAndWindowsLines(String encoding, String format) throws IOException {
+    void readsByteOrderMarksAndCrlf(String encoding, String format) throws IOException {
         String text =
                 switch (format) {
                     case "edn" ->
@@ -174,21 +177,21 @@ class UnusualHistoriesTest {
                 3	:invoke	:read	nil
                 3	:ok	:read	{:a 7}
                 """;
-        List<String> right = List.of(
+        List<String> expected = List.of(
                 "0 invoke write [1, a b]",
                 "-1 info start cut off #{\"n1\"}",
                 "0 info write [1, a b]",
                 "3 invoke read null",
                 "3 ok read {a=7}");
 
-        assertThat(words(text)).isEqualTo(right);
+        assertThat(summarize(text)).isEqualTo(expected);
         assertThat(read(text).get(2).error()).isEqualTo("java.net.SocketTimeoutException: Read timed out");
-        assertThat(words(text.replace("\t", "   "))).isEqualTo(right);
-        assertThat(words("2024-02-01 10:00:00,123{GMT}\tINFO\t[main] jepsen.core: Running test\n"
+        assertThat(summarize(text.replace("\t", "   "))).isEqualTo(expected);
+        assertThat(summarize("2024-02-01 10:00:00,123{GMT}\tINFO\t[main] jepsen.core: Running test\n"
                         + text.replaceAll(
                                 "(?m)^(?=[0:3])",
                                 "2024-02-01 10:00:01,001{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ")))
-                .isEqualTo(right);
+                .isEqualTo(expected);
         assertThatThrownBy(() -> read("0\t:invoke\t:read\tnil\n0\t:o\t:read\t7\n"))
                 .hasMessage("h:2:1: type (o) must be one of :invoke, :ok, :fail, :info");
         assertThatThrownBy(() -> read("Dear reader,\nthis is a letter.\n"))
@@ -196,8 +199,8 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void processesMayHaveNames() throws IOException {
-        assertThat(words("""
+    void assignsNumbersToNamedProcesses() throws IOException {
+        assertThat(summarize("""
                 {"process":"c1","type":"invoke","f":"write","value":1}
                 {"process":"7","type":"invoke","f":"read"}
                 {"process":-3,"type":"invoke","f":"read"}
@@ -215,8 +218,8 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void aCompletionWithoutAProcessBelongsToTheOperationItFits() throws IOException {
-        assertThat(words("""
+    void pairsCompletionWithoutProcessToMatchingInvocation() throws IOException {
+        assertThat(summarize("""
                 {:type :invoke, :f :read, :value nil}
                 {:type :invoke, :f :write, :value 1}
                 {:type :invoke, :f :write, :value 2}
@@ -243,7 +246,7 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void withoutInvocationsOperationsOfDifferentProcessesMayHaveOverlapped() throws IOException {
+    void treatsProcessesAsConcurrentWhenFileHasNoInvocations() throws IOException {
         RecordedHistory recorded = recorded("""
                 {:process 0, :type :ok, :value [[:append :x 1] [:r :y [1]]]}
                 {:process 1, :type :ok, :value [[:append :x 2] [:append :y 1]]}
@@ -257,8 +260,8 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void withoutInvocationsAnInfoIsAClients() throws IOException {
-        assertThat(words("""
+    void infoBelongsToClientWhenFileHasNoInvocations() throws IOException {
+        assertThat(summarize("""
                         {:process "a", :type :info, :f :write, :value 1}
                         {:process "b", :type :ok, :f :read, :value 1}
                         """))
@@ -266,14 +269,14 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void withoutInvocationsAnAnswerIsNoArgument() throws IOException {
-        assertThat(words("{:process 0, :type :ok, :f :inc, :value 5}"))
+    void synthesizedInvocationOmitsResult() throws IOException {
+        assertThat(summarize("{:process 0, :type :ok, :f :inc, :value 5}"))
                 .containsExactly("0 invoke inc null", "0 ok inc 5");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {":process \"a\", ", ""})
-    void takesTheKeyOfWhatANamedClientDoesNotKnow(String process) throws IOException {
+    void keepsKeyOfIndeterminateOperationOfNamedClient(String process) throws IOException {
         String text = """
                 {PROCESS:type :invoke, :f :txn, :value [3 [[:append 1 1]]]}
                 {PROCESS:type :info, :f :txn, :value [3 [[:append 1 1]]]}
@@ -289,7 +292,7 @@ class UnusualHistoriesTest {
     }
 
     @Test
-    void takesMaelstromsMarkOfFinalReads() throws IOException {
+    void readsMaelstromFinalReadFlag() throws IOException {
         assertThat(read("{:process 0, :type :invoke, :f :read, :final? true, :value nil}"))
                 .extracting(Operation::value)
                 .containsExactly("final");
@@ -303,14 +306,14 @@ class UnusualHistoriesTest {
             h.html         | <html>            | h is HTML or XML
             h.bin          | ab~c              | h is a binary file
             """)
-    void saysWhatAFileIsThatIsNoHistory(String name, String head, String message) {
+    void namesFileTypeWhenNotAHistory(String name, String head, String message) {
         assertThatThrownBy(() -> recorded(name, head.replace('~', '\0').getBytes(StandardCharsets.ISO_8859_1)))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageStartingWith(name + message.substring(1));
     }
 
     @Test
-    void bracketsThatNeverCloseAreAnError() {
+    void rejectsUnclosedBrackets() {
         for (String open : Arrays.asList("[", "{", "#{", "(", "#_", "^", "'", "#a ")) {
             assertThatThrownBy(() -> read("{:process 0, :spare " + open.repeat(100_000)))
                     .isInstanceOf(MalformedHistoryException.class)

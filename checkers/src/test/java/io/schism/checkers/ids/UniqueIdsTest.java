@@ -27,12 +27,12 @@ class UniqueIdsTest {
             0 invoke generate ~ 0 ok generate                                                    | UNKNOWN
             0 invoke read ~ 0 ok read 1                                                          | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 
     @Test
-    void showsBothOperationsThatGotTheSameIdentifier() {
+    void showsBothOperationsThatReturnedDuplicateId() {
         CheckResult result = check("0 invoke generate ~ 1 invoke generate ~ 0 ok generate 7 ~ 1 ok generate 7");
 
         assertThat(result.reason())

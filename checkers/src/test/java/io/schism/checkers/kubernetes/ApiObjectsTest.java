@@ -27,7 +27,7 @@ class ApiObjectsTest {
     private static final String X = "{\"type\":\"put\",\"key\":\"o/a\",\"revision\":2,\"value\":\"x\"}";
     private static final String Z = "{\"type\":\"put\",\"key\":\"o/b\",\"revision\":3,\"value\":\"z\"}";
     private static final String Y = "{\"type\":\"put\",\"key\":\"o/a\",\"revision\":4,\"value\":\"y\"}";
-    private static final String GONE = "{\"type\":\"delete\",\"key\":\"o/b\",\"revision\":5}";
+    private static final String DELETE_B = "{\"type\":\"delete\",\"key\":\"o/b\",\"revision\":5}";
 
     private static String watch(int process, int from, int time, String responses, String rest) {
         return process + " invoke cached-list {} @" + time + "\n" + process
@@ -43,7 +43,7 @@ class ApiObjectsTest {
         return "{\"revision\":" + revision + ",\"progress\":true}";
     }
 
-    private static final String TOLD = watch(9, 2, 200, events(5, X, Z, Y, GONE), "");
+    private static final String FULL_WATCH = watch(9, 2, 200, events(5, X, Z, Y, DELETE_B), "");
 
     private static CheckResult check(String text) {
         return new ApiObjects().check(Lines.history(text.strip()), Budget.ofDefaults());
@@ -58,9 +58,9 @@ class ApiObjectsTest {
             {}                    | 5 | Incomplete list: list by process 1 returned no o/a for revision 5 at 0.202 s; expected o/a=y (mod_revision=4)
             {"o/a":"x"}           | 2 | Stale list: list by process 1 returned revision 2 at 0.202 s, but revision 4 had been returned before
             """)
-    void judgesLists(String objects, int at, String expected) {
-        CheckResult result = check(WRITES + TOLD + "1 invoke list {} @201\n1 ok list {\"at\":" + at + ",\"objects\":"
-                + objects + "} @202");
+    void checksLists(String objects, int at, String expected) {
+        CheckResult result = check(WRITES + FULL_WATCH + "1 invoke list {} @201\n1 ok list {\"at\":" + at
+                + ",\"objects\":" + objects + "} @202");
         assertThat(result.verdict() == Verdict.VALID ? "valid" : result.reason())
                 .contains(expected);
     }
@@ -78,10 +78,10 @@ class ApiObjectsTest {
             update | "key":"o/a","value":"v","revision":9,"expected":7 | valid
             create | "key":"o/a","value":"v","revision":9            | valid
             """)
-    void findsWhatWasOverwrittenEvenWhereChangesMayBeUnseen(String f, String answer, String expected) {
+    void detectsOverwrittenValuesDespiteGapInWatches(String f, String response, String expected) {
         String list = "2 invoke list {} @1\n2 ok list {\"at\":1,\"objects\":{}} @1\n";
-        CheckResult result =
-                check(list + WRITES + TOLD + "1 invoke " + f + " {} @201\n1 ok " + f + " {" + answer + "} @202");
+        CheckResult result = check(
+                list + WRITES + FULL_WATCH + "1 invoke " + f + " {} @201\n1 ok " + f + " {" + response + "} @202");
         assertThat(result.verdict() == Verdict.VALID ? "valid" : result.reason())
                 .contains(expected);
     }
@@ -90,7 +90,7 @@ class ApiObjectsTest {
     void findsAnObjectOfALaterRevisionInAList() {
         String late = "1 invoke list {} @3\n1 ok list {\"at\":3,\"objects\":{\"o/a\":\"y\",\"o/b\":\"z\"}} @7\n";
         assertThat(check(WRITES.replace("0 invoke update", late.split("\n")[0] + "\n0 invoke update")
-                                + late.split("\n")[1] + "\n" + TOLD)
+                                + late.split("\n")[1] + "\n" + FULL_WATCH)
                         .reason())
                 .contains(
                         "Mixed list: list by process 1 returned o/a=y for revision 3 at 0.007 s; expected o/a=x (mod_revision=2)");
@@ -98,19 +98,19 @@ class ApiObjectsTest {
 
     @Test
     void findsAStaleCache() {
-        String cached = watch(1, 2, 201, events(5, X, Z, Y, GONE), ",\"at\":5,\"objects\":{\"o/a\":\"x\"}");
-        assertThat(check(WRITES + TOLD + cached).reason())
+        String cached = watch(1, 2, 201, events(5, X, Z, Y, DELETE_B), ",\"at\":5,\"objects\":{\"o/a\":\"x\"}");
+        assertThat(check(WRITES + FULL_WATCH + cached).reason())
                 .contains("Stale cache: cached list by process 1 returned o/a=x for revision 5");
     }
 
     @Test
-    void tellsAMissedEventFromAnEarlyBookmark() {
+    void distinguishesMissedEventFromEarlyBookmark() {
         String missing = watch(1, 2, 201, events(3, X, Z) + "," + progress(5), "");
         String later = watch(1, 6, 202, events(5, Y), "");
         String list = "2 invoke list {} @203\n2 ok list {\"at\":5,\"objects\":{\"o/a\":\"y\"}} @204";
-        assertThat(check(WRITES + TOLD + missing + list).reason())
+        assertThat(check(WRITES + FULL_WATCH + missing + list).reason())
                 .contains("Missed event: a watch by process 1 covered revisions 2 to 5 but omitted PUT o/a=y");
-        assertThat(check(WRITES + TOLD + missing + later + list).reason())
+        assertThat(check(WRITES + FULL_WATCH + missing + later + list).reason())
                 .contains("Early bookmark: a watch by process 1 covered revisions 2 to 5 but omitted PUT o/a=y");
     }
 
@@ -121,30 +121,33 @@ class ApiObjectsTest {
             delete | {"key":"o/b"}             | ,"revision":6,"expected":3 | Lost update
             update | {"key":"o/a","value":"v"} | ,"revision":6,"expected":4 | valid
             """)
-    void judgesGuardedWrites(String f, String wanted, String answer, String expected) {
-        String write = "1 invoke " + f + " " + wanted + " @201\n1 ok " + f + " "
-                + wanted.substring(0, wanted.length() - 1) + answer + "} @202\n";
+    void checksConditionalWrites(String f, String request, String response, String expected) {
+        String write = "1 invoke " + f + " " + request + " @201\n1 ok " + f + " "
+                + request.substring(0, request.length() - 1) + response + "} @202\n";
         String list = "2 invoke list {} @1\n2 ok list {\"at\":1,\"objects\":{}} @1\n";
-        CheckResult result = check(list + WRITES + TOLD + write);
+        CheckResult result = check(list + WRITES + FULL_WATCH + write);
         assertThat(result.verdict() == Verdict.VALID ? "valid" : result.reason())
                 .contains(expected);
     }
 
     @Test
-    void aRefusedWriteMustNotHappen() {
+    void reportsInvalidWhenFailedWriteIsApplied() {
         String list = "2 invoke list {} @1\n2 ok list {\"at\":1,\"objects\":{}} @1\n";
-        String refused =
+        String failedWrite =
                 "1 invoke update {\"key\":\"o/a\",\"value\":\"y\"} @1\n1 fail update {\"key\":\"o/a\",\"value\":\"y\"} @2\n";
-        assertThat(check(list + refused + WRITES.lines().limit(4).reduce("", (all, line) -> all + line + "\n") + TOLD)
+        assertThat(check(list
+                                + failedWrite
+                                + WRITES.lines().limit(4).reduce("", (all, line) -> all + line + "\n")
+                                + FULL_WATCH)
                         .reason())
                 .contains("Failed write applied: update o/a=y by process 1 failed");
     }
 
     @Test
-    void anObjectLivesAsLongAsWasPromised() {
-        String early = TOLD.replace("@200", "@90");
+    void reportsInvalidWhenLeasedObjectExpiresEarly() {
+        String early = FULL_WATCH.replace("@200", "@90");
         String list = "2 invoke list {} @300\n2 ok list {\"at\":5,\"objects\":{\"o/a\":\"y\"}} @301\n";
-        assertThat(check(WRITES + TOLD + list).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(check(WRITES + FULL_WATCH + list).verdict()).isEqualTo(Verdict.VALID);
         assertThat(check(WRITES + early + list).reason())
                 .contains("Lease expired early: o/b was deleted at revision 5, when its lease had at least 13.0 ms");
         assertThat(check(WRITES + early + list + "nemesis info clock @302").verdict())

@@ -50,7 +50,7 @@ class LeaseTest {
             0 invoke revoke @20 ~ 0 ok revoke @25 ~ 0 invoke grant {"ttl":100} @30 ~ 0 ok grant @35 ~ 1 invoke read @50 ~ 1 ok read false @51 | INVALID
             0 invoke grant {"ttl":100} @110 ~ 0 info grant @115 ~ 1 invoke read @500 ~ 1 ok read true @501                     | VALID
             """)
-    void judgesWhatFollowsAGrant(String text, Verdict expected) {
+    void checksReadsAfterGrant(String text, Verdict expected) {
         assertThat(check(GRANT + text).verdict()).isEqualTo(expected);
     }
 
@@ -64,12 +64,12 @@ class LeaseTest {
             0 invoke grant {"ttl":100} @0 ~ 0 ok grant @5                                                           | UNKNOWN
             1 invoke read ~ 1 ok read true                                                                          | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 
     @Test
-    void saysByHowMuchTheKeyDiedEarlyOrOutlivedItsLease() {
+    void reportsHowEarlyOrLateTheLeaseExpired() {
         assertThat(check(GRANT + "1 invoke read @10 ~ 1 ok read false @20").reason())
                 .isEqualTo("Lease expired early: read by process 1 did not find the key at 0.020 s,"
                         + " with at least 80 ms of the TTL left");
@@ -93,7 +93,7 @@ class LeaseTest {
             ,"gone":[1] | 1 invoke read 3 @120 ~ 1 ok read {"at":7,"missing":[1]} @121                                                           | VALID
             ,"gone":[1] | 1 invoke read 3 @120 ~ 1 ok read {"at":7,"missing":[0]} @121                                                           | INVALID
             """)
-    void judgesEachLeaseOfAGroup(@Nullable String gone, String text, Verdict expected) {
+    void checksEachLeaseOfAGroup(@Nullable String gone, String text, Verdict expected) {
         assertThat(check(GROUP.formatted(gone == null ? "" : gone) + text).verdict())
                 .isEqualTo(expected);
     }
@@ -104,7 +104,7 @@ class LeaseTest {
      */
     @ParameterizedTest
     @CsvSource({"1, VALID, 1", "2, INVALID, 0", "3, VALID, 0", "0, VALID, 0"})
-    void onlyTheLeaderThatKnowsOfARevocationMustNotRenew(long term, Verdict expected, long byOldLeaders) {
+    void reportsKeepAliveAfterRevocationOnlyInSameTerm(long term, Verdict expected, long byOldLeaders) {
         CheckResult result = check(GROUP.formatted("")
                 + "0 invoke revoke 3 @61 ~ 0 ok revoke {\"at\":9,\"term\":2} @62 ~ 1 invoke keep-alive 3 @63 ~"
                 + " 1 ok keep-alive {\"at\":9,\"term\":" + term + "} @64 ~ 1 invoke read 3 @65 ~"
@@ -119,7 +119,7 @@ class LeaseTest {
     }
 
     @Test
-    void refusesANegativeSlack() {
+    void rejectsNegativeSlack() {
         assertThatThrownBy(() -> new Lease(Duration.ofMillis(-1))).hasMessageContaining("must not be negative");
     }
 }

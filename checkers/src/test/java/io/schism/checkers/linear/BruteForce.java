@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks linearizability directly from its definition, by trying every subset of the indeterminate calls in every order
- * that respects real time. Shares no code with the checker, not even the models (see {@link Toy}).
+ * that respects real time. Shares no code with the checker, not even the models (see {@link ReferenceModel}).
  */
 final class BruteForce {
-    private record Tried(
+    private record Interval(
             Operation invocation, int from, @Nullable Operation ok, int to) {}
 
-    private final List<Tried> calls = new ArrayList<>();
+    private final List<Interval> calls = new ArrayList<>();
 
     private BruteForce(History history) {
         for (int i = 0; i < history.size(); i++) {
@@ -33,30 +33,35 @@ final class BruteForce {
                 continue;
             }
             boolean ok = completion != null && completion.type() == Operation.Type.OK;
-            calls.add(new Tried(operation, i, ok ? completion : null, ok ? pair : Integer.MAX_VALUE));
+            calls.add(new Interval(operation, i, ok ? completion : null, ok ? pair : Integer.MAX_VALUE));
         }
     }
 
-    static boolean linearizable(History history, Toy start) {
-        BruteForce force = new BruteForce(history);
-        return force.search(start, new boolean[force.calls.size()]);
+    static boolean linearizable(History history, ReferenceModel start) {
+        BruteForce bruteForce = new BruteForce(history);
+        return bruteForce.search(start, new boolean[bruteForce.calls.size()]);
     }
 
     /** Returns the states that the last call to complete could have observed, ignoring its response. */
-    static Set<Toy> found(History history, Toy start) {
-        BruteForce force = new BruteForce(history);
-        Set<Toy> found = new HashSet<>();
-        force.look(start, null, new BitSet(), new HashSet<>(), found);
-        return found;
+    static Set<ReferenceModel> observableStates(History history, ReferenceModel start) {
+        BruteForce bruteForce = new BruteForce(history);
+        Set<ReferenceModel> observableStates = new HashSet<>();
+        bruteForce.collectStates(start, null, new BitSet(), new HashSet<>(), observableStates);
+        return observableStates;
     }
 
-    private void look(Toy state, @Nullable Toy seen, BitSet used, Set<List<@Nullable Object>> been, Set<Toy> found) {
-        if (!been.add(Arrays.asList(state, seen, used.clone()))) {
+    private void collectStates(
+            ReferenceModel state,
+            @Nullable ReferenceModel observed,
+            BitSet used,
+            Set<List<@Nullable Object>> visited,
+            Set<ReferenceModel> observableStates) {
+        if (!visited.add(Arrays.asList(state, observed, used.clone()))) {
             return;
         }
         int last = calls.stream()
                 .filter(call -> call.ok != null)
-                .mapToInt(Tried::to)
+                .mapToInt(Interval::to)
                 .max()
                 .orElseThrow();
         int bound = Integer.MAX_VALUE;
@@ -66,27 +71,27 @@ final class BruteForce {
             }
         }
         if (bound == Integer.MAX_VALUE) {
-            found.add(Objects.requireNonNull(seen));
+            observableStates.add(Objects.requireNonNull(observed));
             return;
         }
         for (int i = 0; i < calls.size(); i++) {
-            Tried call = calls.get(i);
+            Interval call = calls.get(i);
             if (used.get(i) || call.from > bound) {
                 continue;
             }
             used.set(i);
             if (call.to == last) {
-                look(state, state, used, been, found);
+                collectStates(state, state, used, visited, observableStates);
             } else {
-                for (Toy next : state.after(call.invocation, call.ok)) {
-                    look(next, seen, used, been, found);
+                for (ReferenceModel next : state.after(call.invocation, call.ok)) {
+                    collectStates(next, observed, used, visited, observableStates);
                 }
             }
             used.clear(i);
         }
     }
 
-    private boolean search(Toy state, boolean[] used) {
+    private boolean search(ReferenceModel state, boolean[] used) {
         boolean finished = true;
         int bound = Integer.MAX_VALUE;
         for (int i = 0; i < used.length; i++) {
@@ -99,12 +104,12 @@ final class BruteForce {
             return true;
         }
         for (int i = 0; i < used.length; i++) {
-            Tried call = calls.get(i);
+            Interval call = calls.get(i);
             if (used[i] || call.from > bound) {
                 continue;
             }
             used[i] = true;
-            for (Toy next : state.after(call.invocation, call.ok)) {
+            for (ReferenceModel next : state.after(call.invocation, call.ok)) {
                 if (search(next, used)) {
                     return true;
                 }

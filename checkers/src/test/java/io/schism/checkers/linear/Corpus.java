@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Histories with known verdicts from Porcupine and Knossos, read from a directory outside the repository. */
 final class Corpus {
-    static final Path FOLDER = Path.of("..", "..", "shared", "corpus");
+    static final Path DIRECTORY = Path.of("..", "..", "shared", "corpus");
 
     private Corpus() {}
 
@@ -24,16 +24,16 @@ final class Corpus {
 
     /** Returns all linearizability entries. Skips the calling test if the corpus is absent. */
     static List<Row> rows() throws IOException {
-        assumeThat(FOLDER.resolve("index.json")).as("the external corpus").exists();
+        assumeThat(DIRECTORY.resolve("index.json")).as("the external corpus").exists();
         List<Row> rows = new ArrayList<>();
         try (JsonParser parser =
-                new JsonFactory().createParser(FOLDER.resolve("index.json").toFile())) {
+                new JsonFactory().createParser(DIRECTORY.resolve("index.json").toFile())) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.START_OBJECT) {
                 Map<?, ?> row = (Map<?, ?>) value(parser);
                 if (row.get("expected") instanceof String expected) {
                     rows.add(new Row(
-                            FOLDER.resolve((String) row.get("file")),
+                            DIRECTORY.resolve((String) row.get("file")),
                             (String) row.get("model"),
                             row.get("initial"),
                             expected,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -23,13 +23,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares every algorithm with brute force on small random histories of every model, and with {@link PlainSearch} on
+ * Compares every algorithm with brute force on small random histories of every model, and with {@link ReferenceSearch} on
  * larger ones. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class DifferentialTest {
     private static final int HISTORIES = 15_000;
-    private static final long FIRST = Long.getLong("schism.seed", 1);
+    private static final long FIRST_SEED = Long.getLong("schism.seed", 1);
 
     private static List<String> kinds() {
         List<String> kinds = new ArrayList<>(Models.names());
@@ -48,43 +48,43 @@ class DifferentialTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void agreesWithBruteForce(String kind) {
-        compareWithBruteForce(kind, FIRST, HISTORIES);
+        compareWithBruteForce(kind, FIRST_SEED, HISTORIES);
     }
 
     @Tag("soak")
     @ParameterizedTest
     @MethodSource("kinds")
-    void agreesWithBruteForceForLong(String kind) {
-        compareWithBruteForce(kind, FIRST + 1_000_000, 50 * HISTORIES);
+    void agreesWithBruteForceOnManyHistories(String kind) {
+        compareWithBruteForce(kind, FIRST_SEED + 1_000_000, 50 * HISTORIES);
     }
 
     private static void compareWithBruteForce(String kind, long first, int histories) {
-        Toy start = Toy.named(kind);
+        ReferenceModel start = ReferenceModel.named(kind);
         int invalid = 0;
         for (long seed = first; seed < first + histories; seed++) {
             Random random = new Random(seed);
-            History history = RandomHistories.make(start, random, 2 + random.nextInt(4), 3 + random.nextInt(6));
+            History history = RandomHistories.generate(start, random, 2 + random.nextInt(4), 3 + random.nextInt(6));
             boolean linearizable = BruteForce.linearizable(history, start);
             Verdict expected = linearizable || history.size() == 0 ? Verdict.VALID : Verdict.INVALID;
             invalid += linearizable ? 0 : 1;
             BudgetMeter meter = BudgetMeter.start(Budget.ofDefaults());
             Object initial = model(kind).initial(null);
             Calls calls = calls(model(kind), history);
-            demand(
+            assertVerdict(
                     kind,
                     seed,
                     history,
                     expected,
-                    PlainSearch.run(calls, initial, meter).verdict(),
+                    ReferenceSearch.run(calls, initial, meter).verdict(),
                     "reference search");
-            demand(
+            assertVerdict(
                     kind,
                     seed,
                     history,
                     expected,
                     Search.run(calls, initial, meter).verdict(),
                     "search");
-            demand(
+            assertVerdict(
                     kind,
                     seed,
                     history,
@@ -97,7 +97,7 @@ class DifferentialTest {
                         .verdict();
                 boolean succeeded =
                         history.operations().stream().anyMatch(operation -> operation.type() == Operation.Type.OK);
-                demand(kind, seed, history, succeeded ? expected : Verdict.UNKNOWN, verdict, "checker");
+                assertVerdict(kind, seed, history, succeeded ? expected : Verdict.UNKNOWN, verdict, "checker");
             }
         }
         assertThat(invalid)
@@ -107,35 +107,35 @@ class DifferentialTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void agreesWithThePlainSearch(String kind) {
-        compareWithPlainSearch(kind, FIRST, 150);
+    void agreesWithReferenceSearch(String kind) {
+        compareWithReferenceSearch(kind, FIRST_SEED, 150);
     }
 
     @Tag("soak")
     @ParameterizedTest
     @MethodSource("kinds")
-    void agreesWithThePlainSearchForLong(String kind) {
-        compareWithPlainSearch(kind, FIRST + 1_000_000, 40_000);
+    void agreesWithReferenceSearchOnManyHistories(String kind) {
+        compareWithReferenceSearch(kind, FIRST_SEED + 1_000_000, 40_000);
     }
 
-    private static void compareWithPlainSearch(String kind, long first, int histories) {
-        Toy start = Toy.named(kind);
+    private static void compareWithReferenceSearch(String kind, long first, int histories) {
+        ReferenceModel start = ReferenceModel.named(kind);
         for (long seed = first; seed < first + histories; seed++) {
             Random random = new Random(seed);
-            History history = RandomHistories.make(start, random, 3 + random.nextInt(5), 10 + random.nextInt(20));
+            History history = RandomHistories.generate(start, random, 3 + random.nextInt(5), 10 + random.nextInt(20));
             BudgetMeter meter = BudgetMeter.start(Budget.ofDefaults());
             Object initial = model(kind).initial(null);
             Calls calls = calls(model(kind), history);
             SearchResult expected;
             try {
-                expected = PlainSearch.run(calls, initial, meter.withSteps(3_000));
-            } catch (SpentException e) {
+                expected = ReferenceSearch.run(calls, initial, meter.withSteps(3_000));
+            } catch (BudgetExceededException e) {
                 continue; // Too many indeterminate calls for the reference search.
             }
             SearchResult search = Search.run(calls, initial, meter);
-            demand(kind, seed, history, expected.verdict(), search.verdict(), "search");
+            assertVerdict(kind, seed, history, expected.verdict(), search.verdict(), "search");
             assertThat(search.failing()).as("%s, seed %d", kind, seed).isEqualTo(expected.failing());
-            demand(
+            assertVerdict(
                     kind,
                     seed,
                     history,
@@ -150,12 +150,13 @@ class DifferentialTest {
         if (parts.isEmpty()) {
             return new Calls(List.of(), new int[0], new int[0], new int[0]);
         }
-        return Calls.of(history, parts.get(0).positions, parts.get(0).count, model, NullRead.UNSET);
+        return Calls.of(history, parts.get(0).indexes, parts.get(0).count, model, NullRead.UNSET);
     }
 
-    private static void demand(String kind, long seed, History history, Verdict expected, Verdict actual, String way) {
+    private static void assertVerdict(
+            String kind, long seed, History history, Verdict expected, Verdict actual, String algorithm) {
         if (expected != actual) {
-            fail(kind + ", seed " + seed + ": expected " + expected.word() + ", " + way + " returned " + actual.word()
+            fail(kind + ", seed " + seed + ": expected " + expected.id() + ", " + algorithm + " returned " + actual.id()
                     + "\n" + history.operations().stream().map(String::valueOf).collect(Collectors.joining("\n")));
         }
     }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Call;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Lines;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.Call;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -47,21 +47,21 @@ class EvidenceTest {
 
     @ParameterizedTest
     @MethodSource("models")
-    void isTrueOfTheWholeHistory(String name) {
-        int convicted = 0;
+    void messageIsTrueOfWholeHistory(String name) {
+        int invalid = 0;
         for (long seed = 1; seed <= HISTORIES; seed++) {
-            Toy start = Toy.named(name);
+            ReferenceModel start = ReferenceModel.named(name);
             Random random = new Random(seed);
             int length = seed % 8 == 0 ? 30 : 11;
-            History history = timed(RandomHistories.make(start, random, 2 + random.nextInt(3), length));
+            History history = timed(RandomHistories.generate(start, random, 2 + random.nextInt(3), length));
             CheckResult result = Linearizable.of(Models.named(name))
                     .check(history, Budget.ofDefaults().withThreads(1));
             if (result.verdict() != Verdict.INVALID) {
                 continue;
             }
-            convicted++;
+            invalid++;
             Evidence evidence = result.evidence().get(0);
-            Claims.demandRecorded(history, evidence);
+            MessageVerifier.assertRecorded(history, evidence);
             History shown = History.of(evidence.operations());
             assertThat(Linearizable.of(Models.named(name))
                             .check(shown, Budget.ofDefaults())
@@ -80,14 +80,14 @@ class EvidenceTest {
             assertThat(BruteForce.linearizable(upTo(history, failing - 1), start))
                     .as("%s, seed %d: the prefix before the failing operation is valid", name, seed)
                     .isTrue();
-            assertThat(result.contradictedAt())
+            assertThat(result.firstViolationTime())
                     .hasValue(upTo.get(upTo.size() - 1).time());
-            Call target = ending(new Facts(history), failing);
+            Call target = ending(new CallHistory(history), failing);
             assertThat(result.reason())
                     .contains(": " + describe(name, target) + " " + outcome(name, target) + ", but ");
-            claims(name, upTo, failing, start).demand(history, result.reason());
+            messageVerifier(name, upTo, failing, start).assertTrue(history, result.reason());
         }
-        assertThat(convicted).isGreaterThan(HISTORIES / 20);
+        assertThat(invalid).isGreaterThan(HISTORIES / 20);
     }
 
     private static Evidence evidence(String model, String lines) {
@@ -105,7 +105,7 @@ class EvidenceTest {
     }
 
     @Test
-    void saysWhatWasNeverWritten() {
+    void reportsValueThatWasNeverWritten() {
         Evidence evidence = evidence("register", """
                 0 invoke write 1
                 0 ok write 1
@@ -120,7 +120,7 @@ class EvidenceTest {
     }
 
     @Test
-    void saysWhichWriteFailed() {
+    void reportsAbortedReadWhenWriteFailed() {
         Evidence evidence = evidence("register", """
                 0 invoke write 7
                 0 fail write 7
@@ -135,7 +135,7 @@ class EvidenceTest {
     }
 
     @Test
-    void saysWhatReplacedTheValueAndWhen() {
+    void reportsStaleReadWithOverwritingCallAndTime() {
         Evidence evidence = evidence("register", """
                 0 invoke write 3 @12000
                 0 ok write 3 @12100
@@ -181,7 +181,7 @@ class EvidenceTest {
 
     /** The cas observed 7, so it took effect before the write of 1 even though it completed later. */
     @Test
-    void keepsWhatDecidesWithItsOutcome() {
+    void keepsDecidingCallsAndTheirCompletions() {
         Evidence evidence = evidence("cas-register", """
                 0 invoke write 7
                 0 ok write 7
@@ -200,7 +200,7 @@ class EvidenceTest {
     }
 
     @Test
-    void saysWhatIsMissingInALongRead() {
+    void reportsMissingElementOfLongRead() {
         StringBuilder lines = new StringBuilder();
         List<Long> elements = new ArrayList<>();
         for (long element = 0; element < 60; element++) {
@@ -224,7 +224,7 @@ class EvidenceTest {
     }
 
     @Test
-    void tellsWhenTheFirstOfAllKeysFailed() {
+    void reportsEarliestViolationAcrossKeys() {
         CheckResult result = Linearizable.of(Models.named("register")).check(Lines.history("""
                         0 invoke write [x] 1 @100
                         0 ok write [x] 1 @110
@@ -236,7 +236,7 @@ class EvidenceTest {
                         1 ok read [y] 1 @9230
                         """), Budget.ofDefaults());
 
-        assertThat(result.contradictedAt()).hasValue(148_000_000);
+        assertThat(result.firstViolationTime()).hasValue(148_000_000);
         assertThat(result.details()).containsEntry("invalidKeyCount", 2L);
     }
 
@@ -245,8 +245,8 @@ class EvidenceTest {
         List<Operation> before = new ArrayList<>();
         for (int i = 0; i <= last; i++) {
             int pair = history.pairOf(i);
-            boolean refused = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
-            if (!refused && history.get(i).type() != Operation.Type.FAIL) {
+            boolean failed = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
+            if (!failed && history.get(i).type() != Operation.Type.FAIL) {
                 before.add(history.get(i));
             }
         }
@@ -272,114 +272,119 @@ class EvidenceTest {
     /**
      * Returns the predicate of each message. {@code upTo} is the prefix that ends at the failing index {@code then}.
      */
-    private static Claims claims(String model, History upTo, long then, Toy start) {
+    private static MessageVerifier messageVerifier(
+            String model, History upTo, long failingIndex, ReferenceModel start) {
         String call = CALL + " (?:succeeded|returned .+?) at \\S+ s, but ";
         String generic = "Not linearizable: " + call;
         boolean reads = Set.of("read", "get", "contains")
-                        .contains(ending(new Facts(upTo), then).begun().f())
+                        .contains(ending(new CallHistory(upTo), failingIndex)
+                                .invocation()
+                                .f())
                 || (model.equals("multi-register")
-                        && writes(model, ending(new Facts(upTo), then)).isEmpty());
-        return new Claims()
+                        && writes(model, ending(new CallHistory(upTo), failingIndex))
+                                .isEmpty());
+        return new MessageVerifier()
                 .add(
                         generic + "a set cannot contain (\\S+) twice",
-                        (history, said) -> ((List<?>) Objects.requireNonNull(resolve(model, history, said.group(1))
-                                                .answer()))
+                        (history, match) -> ((List<?>) Objects.requireNonNull(resolve(model, history, match.group(1))
+                                                .response()))
                                         .stream()
-                                                .filter(each -> said.group(2).equals(String.valueOf(each)))
+                                                .filter(each -> match.group(2).equals(String.valueOf(each)))
                                                 .count()
                                 > 1)
                 .add(
                         generic + "(.+) was never (?:written|added|enqueued)",
-                        (history, said) -> writers(model, history, said.group(2), any -> true)
+                        (history, match) -> writers(model, history, match.group(2), any -> true)
                                 .isEmpty())
                 .add(
                         (reads ? "Aborted read: " + call : generic) + "(.+) was never (?:written|added|enqueued): "
                                 + CALL + " failed(, as did every other attempt)?",
-                        (history, said) -> {
-                            List<Call> writers = writers(model, history, said.group(2), any -> true);
+                        (history, match) -> {
+                            List<Call> writers = writers(model, history, match.group(2), any -> true);
                             return writers.stream().allMatch(Call::failed)
-                                    && writers.contains(resolve(model, history, said.group(3)))
-                                    && (said.group(4) == null) == (writers.size() == 1);
+                                    && writers.contains(resolve(model, history, match.group(3)))
+                                    && (match.group(4) == null) == (writers.size() == 1);
                         })
                 .add(
                         (reads ? "Future read: " + call : generic)
                                 + "(.+) had not been (?:written|added|enqueued) yet; the first operation to do so, "
                                 + CALL + ", was invoked later",
-                        (history, said) -> {
-                            List<Call> writers = writers(model, history, said.group(2), each -> !each.failed());
-                            return writers.get(0).equals(resolve(model, history, said.group(3)))
-                                    && writers.get(0).begin() > then;
+                        (history, match) -> {
+                            List<Call> writers = writers(model, history, match.group(2), each -> !each.failed());
+                            return writers.get(0).equals(resolve(model, history, match.group(3)))
+                                    && writers.get(0).begin() > failingIndex;
                         })
                 .add(
                         (reads ? "Stale read: " + call : generic) + CALL + " had already " + OUTCOME
                                 + ", and no operation (?:wrote|added) (.+?) in between(?:; " + CALL
                                 + " had taken effect earlier, because " + CALL + " observed it)?",
-                        (history, said) -> replaced(model, history, said, then))
+                        (history, match) -> replaced(model, history, match, failingIndex))
                 .add(
                         "Missing element: " + call + CALL + " had already " + OUTCOME
                                 + ", and no operation removed (.+) in between",
-                        (history, said) -> {
-                            Call add = resolve(model, history, said.group(2));
-                            return ended(model, add, said.group(3), resolve(model, history, said.group(1)))
-                                    && add.begun().f().equals("add")
-                                    && String.valueOf(add.begun().value()).equals(said.group(4))
+                        (history, match) -> {
+                            Call add = resolve(model, history, match.group(2));
+                            return completedBefore(model, add, match.group(3), resolve(model, history, match.group(1)))
+                                    && add.invocation().f().equals("add")
+                                    && String.valueOf(add.invocation().value()).equals(match.group(4))
                                     && history.effective("remove").stream()
                                             .filter(remove -> String.valueOf(
-                                                            remove.begun().value())
-                                                    .equals(said.group(4)))
-                                            .noneMatch(remove -> remove.begin() < then && remove.end() > add.begin());
+                                                            remove.invocation().value())
+                                                    .equals(match.group(4)))
+                                            .noneMatch(remove ->
+                                                    remove.begin() < failingIndex && remove.end() > add.begin());
                         })
                 .add(
                         generic + "(.+) was( ahead of it)? in the queue: " + CALL + " " + OUTCOME
                                 + " before (?:this dequeue|any enqueue of (.+)) was invoked, and no operation"
                                 + " dequeued it in between",
-                        (history, said) -> {
-                            Call judged = resolve(model, history, said.group(1));
-                            Call put = resolve(model, history, said.group(4));
-                            boolean first = said.group(3) == null
-                                    ? put.end() < judged.begin() && judged.answer() == null
-                                    : String.valueOf(judged.answer()).equals(said.group(6))
+                        (history, match) -> {
+                            Call target = resolve(model, history, match.group(1));
+                            Call put = resolve(model, history, match.group(4));
+                            boolean first = match.group(3) == null
+                                    ? put.end() < target.begin() && target.response() == null
+                                    : String.valueOf(target.response()).equals(match.group(6))
                                             && model.equals("fifo-queue")
-                                            && writers(model, history, said.group(6), each -> !each.failed()).stream()
+                                            && writers(model, history, match.group(6), each -> !each.failed()).stream()
                                                     .allMatch(each -> put.end() < each.begin());
                             return first
-                                    && ended(model, put, said.group(5), judged)
-                                    && String.valueOf(put.begun().value()).equals(said.group(2))
+                                    && completedBefore(model, put, match.group(5), target)
+                                    && String.valueOf(put.invocation().value()).equals(match.group(2))
                                     && history.effective("dequeue").stream()
-                                            .filter(each -> each.begin() < then)
+                                            .filter(each -> each.begin() < failingIndex)
                                             .noneMatch(each -> !each.ok()
-                                                    || String.valueOf(each.answer())
-                                                            .equals(said.group(2)));
+                                                    || String.valueOf(each.response())
+                                                            .equals(match.group(2)));
                         })
                 .add(
                         "Duplicate dequeue: " + call
                                 + "(.+) had by then been dequeued (\\S+)(?: times)? and enqueued at most (\\S+)(?: times)?",
-                        (history, said) -> {
+                        (history, match) -> {
                             long taken = history.ok("dequeue").stream()
-                                    .filter(each -> each.end() <= then
-                                            && String.valueOf(each.answer()).equals(said.group(2)))
+                                    .filter(each -> each.end() <= failingIndex
+                                            && String.valueOf(each.response()).equals(match.group(2)))
                                     .count();
                             long put = writers(
                                             model,
                                             history,
-                                            said.group(2),
-                                            each -> !each.failed() && each.begin() < then)
+                                            match.group(2),
+                                            each -> !each.failed() && each.begin() < failingIndex)
                                     .size();
-                            return taken == times(said.group(3)) && put == times(said.group(4)) && taken > put;
+                            return taken == times(match.group(3)) && put == times(match.group(4)) && taken > put;
                         })
                 .add(
                         generic + "in every legal order of the operations up to that point, the state is (.+?)"
                                 + "( or (\\d+) other values?)?"
                                 + "(; \\d+ unobserved indeterminate operations? cannot explain it either)?",
-                        (history, said) -> {
-                            Set<String> possible = BruteForce.found(upTo, start).stream()
+                        (history, match) -> {
+                            Set<String> possible = BruteForce.observableStates(upTo, start).stream()
                                     .map(EvidenceTest::shown)
                                     .collect(Collectors.toSet());
-                            Set<String> named = Set.of(said.group(2).split(" or "));
-                            long more = said.group(4) == null ? 0 : Long.parseLong(said.group(4));
-                            boolean vague =
-                                    said.group(2).contains("an unobserved value") || model.equals("fencing-lock");
-                            return vague
+                            Set<String> named = Set.of(match.group(2).split(" or "));
+                            long more = match.group(4) == null ? 0 : Long.parseLong(match.group(4));
+                            boolean approximate =
+                                    match.group(2).contains("an unobserved value") || model.equals("fencing-lock");
+                            return approximate
                                     ? named.stream()
                                             .allMatch(state -> possible.stream()
                                                     .anyMatch(each -> model.equals("fencing-lock")
@@ -388,21 +393,21 @@ class EvidenceTest {
                                                                     || state.equals(each.replaceFirst(
                                                                             "\\S+", "an unobserved value"))))
                                     : possible.containsAll(named)
-                                            && (said.group(5) != null || possible.size() == named.size() + more);
+                                            && (match.group(5) != null || possible.size() == named.size() + more);
                         })
                 .add(
                         generic
                                 + "at every possible linearization point it conflicts with (.+) completed in the meantime",
-                        (history, said) -> {
-                            Call judged = resolve(model, history, said.group(1));
+                        (history, match) -> {
+                            Call target = resolve(model, history, match.group(1));
                             return history.calls().stream()
-                                    .anyMatch(other -> other.end() > judged.begin() && other.end() < judged.end());
+                                    .anyMatch(other -> other.end() > target.begin() && other.end() < target.end());
                         })
-                .add(generic + "no order of the operations up to that point allows this", (history, said) -> true);
+                .add(generic + "no order of the operations up to that point allows this", (history, match) -> true);
     }
 
     @Test
-    void namesTheRivalOfAnAcquireThatMayHaveFoundTheLockFree() {
+    void reportsConflictWhenConcurrentAcquiresBothSucceed() {
         History history = Lines.history("""
                 0 invoke acquire
                 1 invoke acquire
@@ -420,7 +425,7 @@ class EvidenceTest {
     }
 
     @Test
-    void namesTheRivalOfACasThatMayHaveFoundItsExpectedValue() {
+    void reportsConflictWhenConcurrentCasCallsBothSucceed() {
         History history = Lines.history("""
                 0 invoke write 1
                 0 ok write 1
@@ -441,38 +446,38 @@ class EvidenceTest {
         return word.equals("once") ? 1 : word.equals("twice") ? 2 : Long.parseLong(word);
     }
 
-    private static boolean ended(String model, Call call, String outcome, Call judged) {
-        return call.ok() && call.end() < judged.begin() && outcome(model, call).equals(outcome);
+    private static boolean completedBefore(String model, Call call, String outcome, Call target) {
+        return call.ok() && call.end() < target.begin() && outcome(model, call).equals(outcome);
     }
 
-    private static Call ending(Facts history, long index) {
+    private static Call ending(CallHistory history, long index) {
         return history.calls().stream()
-                .filter(call -> call.ended().index() == index)
+                .filter(call -> call.completion().index() == index)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no call ends at operation " + index));
     }
 
     /** Returns the call that a message refers to, and asserts that the message describes it correctly. */
-    private static Call resolve(String model, Facts history, String text) {
+    private static Call resolve(String model, CallHistory history, String text) {
         Call call = ending(history, Long.parseLong(text.substring(text.lastIndexOf(' ') + 1, text.length() - 1)));
         assertThat(text).isEqualTo(describe(model, call));
         return call;
     }
 
     private static String describe(String model, Call call) {
-        Operation request = call.begun();
+        Operation request = call.invocation();
         String argument = request.value() == null ? "" : " " + format(model, request.value());
         return request.f() + argument + " by process " + request.process() + " (operation "
-                + call.ended().index() + ")";
+                + call.completion().index() + ")";
     }
 
     private static String outcome(String model, Call call) {
-        boolean echoed = call.answer() == null
-                || Objects.equals(call.answer(), call.begun().value());
-        return (echoed && !QUERIES.contains(call.begun().f())
+        boolean echoed = call.response() == null
+                || Objects.equals(call.response(), call.invocation().value());
+        return (echoed && !QUERIES.contains(call.invocation().f())
                         ? "succeeded"
-                        : "returned " + format(model, call.answer()))
-                + String.format(Locale.ROOT, " at %.3f s", call.ended().time() / 1e9);
+                        : "returned " + format(model, call.response()))
+                + String.format(Locale.ROOT, " at %.3f s", call.completion().time() / 1e9);
     }
 
     private static String format(String model, @Nullable Object value) {
@@ -481,38 +486,39 @@ class EvidenceTest {
                 : String.valueOf(value);
     }
 
-    private static boolean replaced(String model, Facts history, Matcher said, long then) {
-        Call judged = resolve(model, history, said.group(1));
-        Call other = resolve(model, history, said.group(2));
-        String value = said.group(4);
-        List<Call> writers =
-                writers(model, history, value, each -> !each.failed() && each.begin() < then && !each.equals(judged));
-        boolean before = ended(model, other, said.group(3), judged) && rulesOut(model, other, value);
-        if (said.group(5) == null) {
+    private static boolean replaced(String model, CallHistory history, Matcher match, long failingIndex) {
+        Call target = resolve(model, history, match.group(1));
+        Call other = resolve(model, history, match.group(2));
+        String value = match.group(4);
+        List<Call> writers = writers(
+                model, history, value, each -> !each.failed() && each.begin() < failingIndex && !each.equals(target));
+        boolean before = completedBefore(model, other, match.group(3), target) && rulesOut(model, other, value);
+        if (match.group(5) == null) {
             return before && writers.stream().allMatch(each -> each.end() < other.begin());
         }
-        Call shows = resolve(model, history, said.group(6));
+        Call observer = resolve(model, history, match.group(6));
         return before
-                && writers.equals(List.of(resolve(model, history, said.group(5))))
-                && sees(model, shows).contains(value)
-                && shows.end() < other.begin();
+                && writers.equals(List.of(resolve(model, history, match.group(5))))
+                && sees(model, observer).contains(value)
+                && observer.end() < other.begin();
     }
 
     /** Returns the calls that write the given value, which is spelled as in the messages. */
-    private static List<Call> writers(String model, Facts history, String value, Predicate<Call> which) {
+    private static List<Call> writers(String model, CallHistory history, String value, Predicate<Call> filter) {
         return history.calls().stream()
-                .filter(which)
+                .filter(filter)
                 .filter(call -> writes(model, call).contains(value))
                 .toList();
     }
 
     private static Set<String> writes(String model, Call call) {
-        Object value = call.begun().value();
-        return switch (call.begun().f()) {
+        Object value = call.invocation().value();
+        return switch (call.invocation().f()) {
             case "write", "put", "cas" -> {
-                Object given =
+                Object payload =
                         model.equals("versioned-register") ? ((List<?>) Objects.requireNonNull(value)).get(1) : value;
-                yield Set.of(String.valueOf(call.begun().f().equals("cas") ? ((List<?>) given).get(1) : given));
+                yield Set.of(
+                        String.valueOf(call.invocation().f().equals("cas") ? ((List<?>) payload).get(1) : payload));
             }
             case "add", "enqueue" -> Set.of(String.valueOf(value));
             case "txn" -> steps(call, "w");
@@ -521,18 +527,18 @@ class EvidenceTest {
     }
 
     private static Set<String> sees(String model, Call call) {
-        Object answer = call.answer();
-        return switch (call.begun().f()) {
+        Object response = call.response();
+        return switch (call.invocation().f()) {
             case "read", "get" ->
                 Set.of(String.valueOf(
                         model.equals("versioned-register")
-                                ? ((List<?>) Objects.requireNonNull(answer)).get(1)
-                                : answer));
+                                ? ((List<?>) Objects.requireNonNull(response)).get(1)
+                                : response));
             case "cas" -> {
-                Object given = model.equals("versioned-register")
-                        ? ((List<?>) Objects.requireNonNull(call.begun().value())).get(1)
-                        : call.begun().value();
-                yield Set.of(String.valueOf(((List<?>) Objects.requireNonNull(given)).get(0)));
+                Object payload = model.equals("versioned-register")
+                        ? ((List<?>) Objects.requireNonNull(call.invocation().value())).get(1)
+                        : call.invocation().value();
+                yield Set.of(String.valueOf(((List<?>) Objects.requireNonNull(payload)).get(0)));
             }
             case "txn" -> steps(call, "r");
             default -> Set.of();
@@ -540,7 +546,7 @@ class EvidenceTest {
     }
 
     private static Set<String> steps(Call call, String kind) {
-        Object value = call.ok() ? call.answer() : call.begun().value();
+        Object value = call.ok() ? call.response() : call.invocation().value();
         return ((List<?>) Objects.requireNonNull(value))
                 .stream()
                         .map(step -> (List<?>) step)
@@ -551,9 +557,9 @@ class EvidenceTest {
 
     /** Returns whether the given value was absent immediately after the call took effect. */
     private static boolean rulesOut(String model, Call call, String value) {
-        if (call.begun().f().equals("txn")) {
+        if (call.invocation().f().equals("txn")) {
             String register = value.substring(0, value.indexOf(' '));
-            List<String> states = ((List<?>) Objects.requireNonNull(call.answer()))
+            List<String> states = ((List<?>) Objects.requireNonNull(call.response()))
                     .stream()
                             .map(step -> (List<?>) step)
                             .filter(step -> register.equals(step.get(1)))
@@ -562,45 +568,46 @@ class EvidenceTest {
             return !states.isEmpty() && !states.get(states.size() - 1).equals(value);
         }
         if (model.equals("set")) {
-            return switch (call.begun().f()) {
-                case "remove" -> String.valueOf(call.begun().value()).equals(value);
+            return switch (call.invocation().f()) {
+                case "remove" -> String.valueOf(call.invocation().value()).equals(value);
                 case "contains" ->
-                    String.valueOf(call.begun().value()).equals(value) && Boolean.FALSE.equals(call.answer());
+                    String.valueOf(call.invocation().value()).equals(value) && Boolean.FALSE.equals(call.response());
                 case "read" ->
-                    ((List<?>) Objects.requireNonNull(call.answer()))
+                    ((List<?>) Objects.requireNonNull(call.response()))
                             .stream().noneMatch(each -> String.valueOf(each).equals(value));
                 default -> false;
             };
         }
-        Set<String> after = Set.of("read", "get").contains(call.begun().f()) ? sees(model, call) : writes(model, call);
+        Set<String> after =
+                Set.of("read", "get").contains(call.invocation().f()) ? sees(model, call) : writes(model, call);
         return !after.contains(value);
     }
 
     /** Formats a state as the messages do. */
-    private static String shown(Toy state) {
-        if (state instanceof Toy.Cell cell) {
+    private static String shown(ReferenceModel state) {
+        if (state instanceof ReferenceModel.Cell cell) {
             return cell.value() instanceof String text ? '"' + text + '"' : String.valueOf(cell.value());
         }
-        if (state instanceof Toy.Versioned versioned) {
+        if (state instanceof ReferenceModel.Versioned versioned) {
             return versioned.value() + " (version " + versioned.version() + ")";
         }
-        if (state instanceof Toy.Pair pair) {
+        if (state instanceof ReferenceModel.RegisterPair pair) {
             return String.valueOf(pair.values());
         }
-        if (state instanceof Toy.Lock lock) {
+        if (state instanceof ReferenceModel.Lock lock) {
             String owner = lock.owner() < 0 ? "free" : "held by process " + lock.owner();
             return '"' + owner + (lock.fenced() ? "" : '"');
         }
-        if (state instanceof Toy.Elements set) {
+        if (state instanceof ReferenceModel.Elements set) {
             return String.valueOf(new TreeSet<>(set.held()));
         }
-        if (state instanceof Toy.Line line) {
+        if (state instanceof ReferenceModel.Queue line) {
             List<Object> waiting = new ArrayList<>(line.waiting());
             if (!line.ordered()) {
                 waiting.sort(java.util.Comparator.comparing(String::valueOf));
             }
             return String.valueOf(waiting);
         }
-        return String.valueOf(((Toy.Total) state).total());
+        return String.valueOf(((ReferenceModel.Counter) state).total());
     }
 }

@@ -34,9 +34,9 @@ class LinearizableCorpusTest {
             boolean succeeded =
                     history.operations().stream().anyMatch(operation -> operation.type() == Operation.Type.OK);
             String expected = succeeded ? row.expected() : "unknown";
-            if (!result.verdict().word().equals(expected)) {
+            if (!result.verdict().id().equals(expected)) {
                 disagreements.add(row.file() + ": expected " + expected + ", was "
-                        + result.verdict().word() + " (" + result.reason() + ")");
+                        + result.verdict().id() + " (" + result.reason() + ")");
             }
         }
 

@@ -34,7 +34,7 @@ class LinearizableTest {
     }
 
     @Test
-    void saysWhichElementASetHoldsTwice() {
+    void reportsDuplicateElementInSetRead() {
         CheckResult result = check("set", """
                 0 invoke add 7
                 0 ok add 7
@@ -152,22 +152,22 @@ class LinearizableTest {
 
     @ParameterizedTest
     @MethodSource("seededBugs")
-    void convictsTheBugAndOnlyTheBug(String model, String common, String kept, String broken) {
-        assertThat(check(model, common + kept).verdict()).isEqualTo(Verdict.VALID);
-        CheckResult convicted = check(model, common + broken);
-        assertThat(convicted.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(convicted.evidence()).hasSize(1);
-        assertThat(convicted.reason())
+    void detectsSeededBugAndPassesControl(String model, String common, String validEnding, String invalidEnding) {
+        assertThat(check(model, common + validEnding).verdict()).isEqualTo(Verdict.VALID);
+        CheckResult result = check(model, common + invalidEnding);
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.evidence()).hasSize(1);
+        assertThat(result.reason())
                 .matches("(Stale read|Missing element|Duplicate dequeue|Not linearizable): .+, but .+");
     }
 
     @Test
-    void everyModelHasItsRedGate() {
+    void everyModelHasSeededBug() {
         assertThat(seededBugs().map(arguments -> (String) arguments.get()[0])).containsAll(Models.names());
     }
 
     @Test
-    void judgesEachKeyAlone() {
+    void checksKeysIndependently() {
         CheckResult result = check("register", """
                 0 invoke write [x] 1
                 0 ok write [x] 1
@@ -183,7 +183,7 @@ class LinearizableTest {
     }
 
     @Test
-    void takesAWriteOfUnknownOutcomeAtAnyLaterTimeOrNever() {
+    void allowsIndeterminateWriteToTakeEffectLaterOrNever() {
         String begin = """
                 0 invoke write 1
                 0 ok write 1
@@ -217,7 +217,7 @@ class LinearizableTest {
     }
 
     @Test
-    void takesAReadOfNullAsItIsTold() {
+    void interpretsNullReadAsConfigured() {
         History history = Lines.history("0 invoke write 1\n0 ok write 1\n0 invoke read\n0 ok read null");
         Linearizable.Builder builder = Linearizable.builder(Models.named("register"));
 
@@ -234,7 +234,7 @@ class LinearizableTest {
     }
 
     @Test
-    void isUnknownWhenTheModelDoesNotKnowTheOperation() {
+    void reportsUnknownWhenOperationIsUnsupported() {
         CheckResult result = check("register", "0 invoke cas [1, 2]\n0 ok cas [1, 2]");
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
@@ -242,7 +242,7 @@ class LinearizableTest {
     }
 
     @Test
-    void isUnknownWhenNothingWasDone() {
+    void reportsUnknownWhenHistoryIsEmpty() {
         assertThat(Linearizable.of(Models.named("register"))
                         .check(History.of(List.of()), Budget.ofDefaults())
                         .verdict())
@@ -250,7 +250,7 @@ class LinearizableTest {
     }
 
     @Test
-    void refusesAModelOrAnInitialValueThatThereIsNot() {
+    void rejectsUnknownModelAndInvalidInitialValue() {
         assertThatThrownBy(() -> Models.named("stack"))
                 .isInstanceOf(NotInModelException.class)
                 .hasMessageContaining("fifo-queue");
@@ -262,11 +262,11 @@ class LinearizableTest {
     }
 
     /** A custom model, as a library user would write one: a counter whose additions can be made to throw. */
-    private record Tally(boolean breaks) implements Model {
-        private record Add(long amount, boolean breaks) implements Action {
+    private record Tally(boolean throwsOnAdd) implements Model {
+        private record Add(long amount, boolean throwsOnAdd) implements Action {
             @Override
             public List<Object> after(Object state) {
-                if (breaks) {
+                if (throwsOnAdd) {
                     throw new IllegalStateException("seeded model failure");
                 }
                 return List.of((Long) state + amount);
@@ -291,16 +291,16 @@ class LinearizableTest {
         }
 
         @Override
-        public @Nullable Action understand(Call call) {
+        public @Nullable Action toAction(Call call) {
             if (call.argument() instanceof Long amount) {
-                return new Add(amount, breaks);
+                return new Add(amount, throwsOnAdd);
             }
             return call.result() instanceof Long total ? new Show(total) : null;
         }
     }
 
     @Test
-    void judgesAModelOfOnesOwn() {
+    void checksCustomModel() {
         String common = "0 invoke add 2\n1 invoke add 3\n0 ok add 2\n0 invoke show\n";
         Linearizable checker = Linearizable.of(new Tally(false));
 
@@ -313,7 +313,7 @@ class LinearizableTest {
     }
 
     @Test
-    void isUnknownWhenAModelOfOnesOwnBreaks() {
+    void reportsUnknownWhenCustomModelThrows() {
         CheckResult result = Linearizable.of(new Tally(true))
                 .check(Lines.history("0 invoke add 2\n0 ok add 2"), Budget.ofDefaults());
 
@@ -322,7 +322,7 @@ class LinearizableTest {
     }
 
     /** Returns a history with an exponential search: 30 distinct indeterminate additions and an impossible total. */
-    private static History hopeless() {
+    private static History intractableHistory() {
         List<Operation> lines = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             lines.add(new Operation(i, -1, i, Operation.Type.INVOKE, "add", null, 1L << i, null));
@@ -333,9 +333,9 @@ class LinearizableTest {
     }
 
     @Test
-    void isUnknownWhenTheTimeIsSpentAndLeavesNoThread() {
+    void reportsUnknownAndLeaksNoThreadsOnTimeout() {
         CheckResult result = Linearizable.of(Models.named("counter"))
-                .check(hopeless(), Budget.ofDefaults().withTime(Duration.ofMillis(200)));
+                .check(intractableHistory(), Budget.ofDefaults().withTime(Duration.ofMillis(200)));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).contains("200 ms");
@@ -344,19 +344,19 @@ class LinearizableTest {
     }
 
     @Test
-    void isUnknownWhenTheMemoryIsSpent() {
+    void reportsUnknownWhenMemoryLimitIsExceeded() {
         CheckResult result = Linearizable.of(Models.named("counter"))
-                .check(hopeless(), Budget.ofDefaults().withBytes(20_000_000));
+                .check(intractableHistory(), Budget.ofDefaults().withBytes(20_000_000));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).contains("20,000,000 bytes");
     }
 
     @Test
-    void stopsWhenItsThreadIsInterrupted() {
+    void reportsUnknownWhenInterrupted() {
         Thread.currentThread().interrupt();
 
-        CheckResult result = Linearizable.of(Models.named("counter")).check(hopeless(), Budget.ofDefaults());
+        CheckResult result = Linearizable.of(Models.named("counter")).check(intractableHistory(), Budget.ofDefaults());
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);

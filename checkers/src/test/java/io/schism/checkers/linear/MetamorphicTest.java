@@ -38,21 +38,21 @@ class MetamorphicTest {
 
     @ParameterizedTest
     @MethodSource("models")
-    void namesDoNotMatter(String model) {
+    void renamingPreservesVerdict(String model) {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             List<Operation> lines = lines(model, seed);
             Map<Integer, Integer> processes = new HashMap<>();
             List<Operation> renamed = new ArrayList<>();
-            for (Operation line : lines) {
-                int process = processes.computeIfAbsent(line.process(), any -> 1000 - 7 * processes.size());
+            for (Operation operation : lines) {
+                int process = processes.computeIfAbsent(operation.process(), any -> 1000 - 7 * processes.size());
                 renamed.add(new Operation(
-                        line.index() * 3,
+                        operation.index() * 3,
                         5,
                         process,
-                        line.type(),
-                        line.f(),
+                        operation.type(),
+                        operation.f(),
                         "another key",
-                        renamed(model, line.value()),
+                        renamed(model, operation.value()),
                         null));
             }
 
@@ -62,15 +62,15 @@ class MetamorphicTest {
 
     /** Maps each value to a different one, for models that only compare values for equality. */
     private static @Nullable Object renamed(String model, @Nullable Object value) {
-        boolean names =
+        boolean opaque =
                 switch (model) {
                     case "register", "cas-register", "set", "fifo-queue", "unordered-queue" -> true;
                     default -> false;
                 };
-        if (names && value instanceof Long number) {
+        if (opaque && value instanceof Long number) {
             return "v" + (number * 31 + 5);
         }
-        if (names && value instanceof List<?> list) {
+        if (opaque && value instanceof List<?> list) {
             return list.stream().map(each -> renamed(model, each)).toList();
         }
         return value;
@@ -78,7 +78,7 @@ class MetamorphicTest {
 
     @ParameterizedTest
     @MethodSource("models")
-    void earlierInvocationsLaterReturnsAndLostAnswersForbidNothing(String model) {
+    void staysValidWhenIntervalsWidenOrResponsesAreLost(String model) {
         int valid = 0;
         for (long seed = 1; seed <= HISTORIES; seed++) {
             List<Operation> lines = lines(model, seed);
@@ -89,10 +89,10 @@ class MetamorphicTest {
             Random random = new Random(seed);
             List<Operation> wider = new ArrayList<>(lines);
             for (int i = 0; i < 5; i++) {
-                wider = random.nextBoolean() ? widened(wider, random) : forgotten(wider, random);
+                wider = random.nextBoolean() ? widened(wider, random) : withLostResponse(wider, random);
             }
 
-            boolean succeeded = wider.stream().anyMatch(line -> line.type() == Operation.Type.OK);
+            boolean succeeded = wider.stream().anyMatch(operation -> operation.type() == Operation.Type.OK);
             assertThat(verdict(model, wider))
                     .as("%s, seed %d", model, seed)
                     .isEqualTo(succeeded ? Verdict.VALID : Verdict.UNKNOWN);
@@ -103,47 +103,48 @@ class MetamorphicTest {
     /** Swaps two adjacent operations if that makes their calls overlap. */
     private static List<Operation> widened(List<Operation> lines, Random random) {
         List<Operation> wider = new ArrayList<>(lines);
-        int place = random.nextInt(wider.size() - 1);
-        Operation first = wider.get(place);
-        Operation second = wider.get(place + 1);
+        int index = random.nextInt(wider.size() - 1);
+        Operation first = wider.get(index);
+        Operation second = wider.get(index + 1);
         boolean overlaps = first.type() != Operation.Type.INVOKE
                 && second.type() == Operation.Type.INVOKE
                 && first.process() != second.process();
         if (overlaps) {
-            wider.set(place, second);
-            wider.set(place + 1, first);
+            wider.set(index, second);
+            wider.set(index + 1, first);
         }
         return wider;
     }
 
     /** Makes a random call indeterminate, provided that it is the last call of its process. */
-    private static List<Operation> forgotten(List<Operation> lines, Random random) {
-        List<Operation> fewer = new ArrayList<>(lines);
-        int place = random.nextInt(fewer.size());
-        Operation line = fewer.get(place);
-        boolean last =
-                fewer.subList(place + 1, fewer.size()).stream().noneMatch(later -> later.process() == line.process());
-        if (last && line.type() == Operation.Type.OK) {
-            fewer.set(
-                    place,
+    private static List<Operation> withLostResponse(List<Operation> lines, Random random) {
+        List<Operation> result = new ArrayList<>(lines);
+        int index = random.nextInt(result.size());
+        Operation operation = result.get(index);
+        boolean last = result.subList(index + 1, result.size()).stream()
+                .noneMatch(later -> later.process() == operation.process());
+        if (last && operation.type() == Operation.Type.OK) {
+            result.set(
+                    index,
                     new Operation(
-                            line.index(),
-                            line.time(),
-                            line.process(),
+                            operation.index(),
+                            operation.time(),
+                            operation.process(),
                             Operation.Type.INFO,
-                            line.f(),
-                            line.key(),
+                            operation.f(),
+                            operation.key(),
                             null,
                             null));
         }
-        return fewer;
+        return result;
     }
 
     private static List<Operation> lines(String model, long seed) {
         Random random = new Random(seed);
         List<Operation> lines = List.of();
         while (lines.size() < 4) {
-            lines = RandomHistories.make(Toy.named(model), random, 4, 20).operations();
+            lines = RandomHistories.generate(ReferenceModel.named(model), random, 4, 20)
+                    .operations();
         }
         return lines;
     }

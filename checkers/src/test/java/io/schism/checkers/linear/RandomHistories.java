@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RandomHistories {
     /** A pending call. */
-    private static final class Open {
+    private static final class PendingCall {
         final String f;
         final @Nullable Object argument;
         boolean tookEffect;
-        boolean refused;
+        boolean rejected;
 
         @Nullable Object result;
 
-        Open(String f, @Nullable Object argument) {
+        PendingCall(String f, @Nullable Object argument) {
             this.f = f;
             this.argument = argument;
         }
@@ -33,24 +33,24 @@ final class RandomHistories {
     private final Random random;
     private final int threads;
     private final int calls;
-    private final double lies;
-    private final double infos;
-    private final List<Operation> lines = new ArrayList<>();
-    private final Map<Integer, Open> open = new HashMap<>();
-    private final Map<Open, Integer> late = new HashMap<>();
-    private Toy state;
+    private final double corruptionRate;
+    private final double infoRate;
+    private final List<Operation> operations = new ArrayList<>();
+    private final Map<Integer, PendingCall> pending = new HashMap<>();
+    private final Map<PendingCall, Integer> late = new HashMap<>();
+    private ReferenceModel state;
 
-    private RandomHistories(Toy start, Random random, int threads, int calls) {
+    private RandomHistories(ReferenceModel start, Random random, int threads, int calls) {
         this.state = start;
         this.random = random;
         this.threads = threads;
         this.calls = calls;
-        this.lies = random.nextInt(3) == 0 ? 0 : 0.15;
-        this.infos = random.nextInt(3) == 0 ? 0 : random.nextInt(3) == 0 ? 0.4 : 0.12;
+        this.corruptionRate = random.nextInt(3) == 0 ? 0 : 0.15;
+        this.infoRate = random.nextInt(3) == 0 ? 0 : random.nextInt(3) == 0 ? 0.4 : 0.12;
     }
 
     /** Generates a history with at most the given number of calls. */
-    static History make(Toy start, Random random, int threads, int calls) {
+    static History generate(ReferenceModel start, Random random, int threads, int calls) {
         return new RandomHistories(start, random, threads, calls).run();
     }
 
@@ -63,7 +63,7 @@ final class RandomHistories {
         for (int step = 0; step < calls * 6; step++) {
             lateEffect();
             int thread = random.nextInt(threads);
-            Open call = open.get(process[thread]);
+            PendingCall call = pending.get(process[thread]);
             if (call == null) {
                 if (left-- > 0) {
                     invoke(process[thread]);
@@ -78,60 +78,64 @@ final class RandomHistories {
                 process[thread] += threads;
             }
         }
-        return History.of(lines);
+        return History.of(operations);
     }
 
     private void invoke(int process) {
-        Map.Entry<String, List<@Nullable Object>> said = state.call(random, process);
-        Open call = new Open(said.getKey(), said.getValue().get(0));
-        open.put(process, call);
-        line(process, Operation.Type.INVOKE, call.f, call.argument);
+        Map.Entry<String, List<@Nullable Object>> request = state.call(random, process);
+        PendingCall call = new PendingCall(request.getKey(), request.getValue().get(0));
+        pending.put(process, call);
+        add(process, Operation.Type.INVOKE, call.f, call.argument);
     }
 
-    private void effect(int process, Open call) {
-        Toy.Served served = state.serve(call.f, process, call.argument);
+    private void effect(int process, PendingCall call) {
+        ReferenceModel.Transition transition = state.execute(call.f, process, call.argument);
         call.tookEffect = true;
-        if (served == null) {
-            call.refused = true;
+        if (transition == null) {
+            call.rejected = true;
             return;
         }
-        call.result = served.result();
-        state = served.next();
+        call.result = transition.result();
+        state = transition.next();
     }
 
     private void lateEffect() {
         if (!late.isEmpty() && random.nextInt(6) == 0) {
-            Map.Entry<Open, Integer> one = late.entrySet().iterator().next();
+            Map.Entry<PendingCall, Integer> one = late.entrySet().iterator().next();
             effect(one.getValue(), one.getKey());
             late.remove(one.getKey());
         }
     }
 
-    private Operation.Type complete(int process, Open call) {
-        open.remove(process);
-        if (random.nextDouble() < infos) {
+    private Operation.Type complete(int process, PendingCall call) {
+        pending.remove(process);
+        if (random.nextDouble() < infoRate) {
             if (!call.tookEffect && random.nextBoolean()) {
                 late.put(call, process);
             }
-            line(process, Operation.Type.INFO, call.f, call.argument);
+            add(process, Operation.Type.INFO, call.f, call.argument);
             return Operation.Type.INFO;
         }
-        boolean lie = random.nextDouble() < lies;
+        boolean corrupt = random.nextDouble() < corruptionRate;
         if (!call.tookEffect) {
             effect(process, call);
         }
-        if (call.refused) {
-            boolean pretend = lie && random.nextBoolean();
-            Object answer = pretend ? state.lie(random, call.f, call.argument) : call.argument;
-            Operation.Type type = pretend ? Operation.Type.OK : Operation.Type.FAIL;
-            line(process, type, call.f, answer);
+        if (call.rejected) {
+            boolean reportSuccess = corrupt && random.nextBoolean();
+            Object response = reportSuccess ? state.randomResponse(random, call.f, call.argument) : call.argument;
+            Operation.Type type = reportSuccess ? Operation.Type.OK : Operation.Type.FAIL;
+            add(process, type, call.f, response);
             return type;
         }
-        line(process, Operation.Type.OK, call.f, lie ? state.lie(random, call.f, call.argument) : call.result);
+        add(
+                process,
+                Operation.Type.OK,
+                call.f,
+                corrupt ? state.randomResponse(random, call.f, call.argument) : call.result);
         return Operation.Type.OK;
     }
 
-    private void line(int process, Operation.Type type, String f, @Nullable Object value) {
-        lines.add(new Operation(lines.size(), -1, process, type, f, null, value, null));
+    private void add(int process, Operation.Type type, String f, @Nullable Object value) {
+        operations.add(new Operation(operations.size(), -1, process, type, f, null, value, null));
     }
 }

@@ -31,20 +31,20 @@ class WeakerCheckersTest {
         "fencing-lock, fencing-lock, lock",
         "fencing-lock, fencing-lock, fencing",
     })
-    void doNotConvictWhatIsLinearizable(String kind, String model, String checker) {
+    void neverReportInvalidWhenHistoryIsLinearizable(String kind, String model, String checker) {
         CheckerOptions strict = CheckerOptions.ofDefaults().withConsistency(List.of("linearizable"));
         int valid = 0;
-        int convicted = 0;
+        int invalid = 0;
         for (long seed = 0; seed < HISTORIES; seed++) {
             Random random = new Random(seed);
-            History history = RandomHistories.make(Toy.named(kind), random, 3, 3 + random.nextInt(8));
+            History history = RandomHistories.generate(ReferenceModel.named(kind), random, 3, 3 + random.nextInt(8));
             Verdict linearizable = Linearizable.of(Models.named(model))
                     .check(history, Budget.ofDefaults())
                     .verdict();
 
             CheckResult result = CheckerCatalog.named(checker, strict).check(history, Budget.ofDefaults());
 
-            convicted += result.verdict() == Verdict.INVALID ? 1 : 0;
+            invalid += result.verdict() == Verdict.INVALID ? 1 : 0;
             if (linearizable == Verdict.VALID) {
                 valid++;
                 assertThat(result.verdict())
@@ -53,6 +53,6 @@ class WeakerCheckersTest {
             }
         }
         assertThat(valid).isPositive();
-        assertThat(convicted).isPositive();
+        assertThat(invalid).isPositive();
     }
 }

@@ -31,7 +31,7 @@ class FencingTest {
             0 invoke acquire ~ 0 ok acquire                                                                                    | UNKNOWN
             0 invoke acquire ~ 0 info acquire 1                                                                                | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 

@@ -31,7 +31,7 @@ class MutualExclusionTest {
             0 invoke acquire [a] 1 ~ 0 ok acquire [a] 1 ~ 1 invoke acquire [b] 1 ~ 1 ok acquire [b] 1 ~ 0 invoke release [a] 1 | VALID
             0 invoke acquire ~ 0 info acquire                                                                         | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 

@@ -3,10 +3,10 @@ package io.schism.checkers.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Call;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.Call;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -24,98 +24,101 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies every violation message of {@link ReplicatedLog} independently against the history of a buggy log. */
 class ClaimsTest {
-    private static final String WHO = "process (\\d+) ";
+    private static final String PROCESS = "process (\\d+) ";
     private static final String MESSAGE = "message (\\d+) of key (\\w+)";
 
-    private static final Claims CLAIMS = new Claims()
+    private static final MessageVerifier CLAIMS = new MessageVerifier()
             .add(
-                    "Inconsistent offsets: " + WHO + "observed " + MESSAGE + " at offset (\\d+), but " + WHO
+                    "Inconsistent offsets: " + PROCESS + "observed " + MESSAGE + " at offset (\\d+), but " + PROCESS
                             + "observed " + MESSAGE + " there",
-                    (history, said) -> told(history, said, 1, 2, 3, 4).findAny().isPresent()
-                            && told(history, said, 5, 6, 7, 4).findAny().isPresent()
-                            && !said.group(2).equals(said.group(6)))
+                    (history, match) -> observed(history, match, 1, 2, 3, 4)
+                                    .findAny()
+                                    .isPresent()
+                            && observed(history, match, 5, 6, 7, 4).findAny().isPresent()
+                            && !match.group(2).equals(match.group(6)))
             .add(
-                    "Duplicate message: " + WHO + "observed " + MESSAGE
+                    "Duplicate message: " + PROCESS + "observed " + MESSAGE
                             + " at offset (\\d+), but it is also at offset (\\d+)",
-                    (history, said) -> told(history, said, 1, 2, 3, 4).findAny().isPresent()
-                            && entries(history)
-                                    .anyMatch(entry ->
-                                            entry.is(said.group(2), said.group(3)) && entry.offset() == number(said, 5))
-                            && number(said, 4) != number(said, 5))
+                    (history, match) ->
+                            observed(history, match, 1, 2, 3, 4).findAny().isPresent()
+                                    && entries(history)
+                                            .anyMatch(entry -> entry.is(match.group(2), match.group(3))
+                                                    && entry.offset() == number(match, 5))
+                                    && number(match, 4) != number(match, 5))
             .add(
-                    "Non-monotonic send: " + WHO
+                    "Non-monotonic send: " + PROCESS
                             + "received offset (\\d+) for key (\\w+), but its previous send had offset (\\d+)",
-                    (history, said) -> {
+                    (history, match) -> {
                         List<Long> offsets = entries(history)
-                                .filter(entry -> entry.call().begun().f().equals("send")
-                                        && entry.call().begun().process() == number(said, 1)
-                                        && entry.key().equals(said.group(3)))
+                                .filter(entry -> entry.call().invocation().f().equals("send")
+                                        && entry.call().invocation().process() == number(match, 1)
+                                        && entry.key().equals(match.group(3)))
                                 .map(Entry::offset)
                                 .toList();
-                        return number(said, 2) <= number(said, 4)
-                                && offsets.contains(number(said, 4))
-                                && offsets.indexOf(number(said, 4)) < offsets.lastIndexOf(number(said, 2));
+                        return number(match, 2) <= number(match, 4)
+                                && offsets.contains(number(match, 4))
+                                && offsets.indexOf(number(match, 4)) < offsets.lastIndexOf(number(match, 2));
                     })
             .add(
-                    "Non-monotonic poll: " + WHO + "polled offset (\\d+) of key (\\w+) after offset (\\d+)",
-                    (history, said) -> {
-                        List<Long> offsets = polled(history, number(said, 1), said.group(3));
-                        return number(said, 2) <= number(said, 4)
-                                && offsets.indexOf(number(said, 4)) < offsets.lastIndexOf(number(said, 2));
+                    "Non-monotonic poll: " + PROCESS + "polled offset (\\d+) of key (\\w+) after offset (\\d+)",
+                    (history, match) -> {
+                        List<Long> offsets = polled(history, number(match, 1), match.group(3));
+                        return number(match, 2) <= number(match, 4)
+                                && offsets.indexOf(number(match, 4)) < offsets.lastIndexOf(number(match, 2));
                     })
             .add(
-                    "Poll skip: " + WHO + "went from offset (\\d+) of key (\\w+) to (\\d+), skipping " + MESSAGE
+                    "Poll skip: " + PROCESS + "went from offset (\\d+) of key (\\w+) to (\\d+), skipping " + MESSAGE
                             + " at offset (\\d+)",
-                    (history, said) -> {
-                        List<Long> offsets = polled(history, number(said, 1), said.group(3));
+                    (history, match) -> {
+                        List<Long> offsets = polled(history, number(match, 1), match.group(3));
                         return Stream.iterate(1, i -> i < offsets.size(), i -> i + 1)
-                                        .anyMatch(i -> offsets.get(i - 1) == number(said, 2)
-                                                && offsets.get(i) == number(said, 4))
-                                && number(said, 2) < number(said, 7)
-                                && number(said, 7) < number(said, 4)
+                                        .anyMatch(i -> offsets.get(i - 1) == number(match, 2)
+                                                && offsets.get(i) == number(match, 4))
+                                && number(match, 2) < number(match, 7)
+                                && number(match, 7) < number(match, 4)
                                 && entries(history)
-                                        .anyMatch(entry -> entry.is(said.group(5), said.group(6))
-                                                && entry.offset() == number(said, 7));
+                                        .anyMatch(entry -> entry.is(match.group(5), match.group(6))
+                                                && entry.offset() == number(match, 7));
                     })
             .add(
-                    "G1c-realtime: " + WHO + "had polled key (\\w+) up to offset (\\d+) before " + WHO + "sent "
+                    "G1c-realtime: " + PROCESS + "had polled key (\\w+) up to offset (\\d+) before " + PROCESS + "sent "
                             + MESSAGE + ", but that message has offset (\\d+)",
-                    (history, said) -> {
-                        Call send = sent(history, said, 4, 5, 6);
-                        return number(said, 7) <= number(said, 3)
+                    (history, match) -> {
+                        Call send = sent(history, match, 4, 5, 6);
+                        return number(match, 7) <= number(match, 3)
                                 && entries(history)
                                         .anyMatch(entry -> entry.call().end() < send.begin()
-                                                && entry.call().begun().process() == number(said, 1)
-                                                && entry.key().equals(said.group(2))
-                                                && entry.offset() == number(said, 3))
+                                                && entry.call().invocation().process() == number(match, 1)
+                                                && entry.key().equals(match.group(2))
+                                                && entry.offset() == number(match, 3))
                                 && entries(history)
-                                        .anyMatch(entry -> entry.is(said.group(5), said.group(6))
-                                                && entry.offset() == number(said, 7));
+                                        .anyMatch(entry -> entry.is(match.group(5), match.group(6))
+                                                && entry.offset() == number(match, 7));
                     })
             .add(
-                    "Lost write: " + MESSAGE + " from " + WHO
+                    "Lost write: " + MESSAGE + " from " + PROCESS
                             + "was acknowledged with offset (\\d+), but no poll returned it",
-                    (history, said) -> sent(history, said, 3, 1, 2).ok()
-                            && told(history, said, 3, 1, 2, 4).findAny().isPresent()
+                    (history, match) -> sent(history, match, 3, 1, 2).ok()
+                            && observed(history, match, 3, 1, 2, 4).findAny().isPresent()
                             && entries(history)
-                                    .noneMatch(entry -> entry.is(said.group(1), said.group(2))
-                                            && entry.call().begun().f().equals("poll")))
+                                    .noneMatch(entry -> entry.is(match.group(1), match.group(2))
+                                            && entry.call().invocation().f().equals("poll")))
             .add(
-                    "Aborted read: " + WHO + "polled " + MESSAGE + ", but its send by " + WHO + "had failed",
-                    (history, said) -> sent(history, said, 4, 2, 3).failed()
+                    "Aborted read: " + PROCESS + "polled " + MESSAGE + ", but its send by " + PROCESS + "had failed",
+                    (history, match) -> sent(history, match, 4, 2, 3).failed()
                             && entries(history)
-                                    .anyMatch(entry -> entry.is(said.group(2), said.group(3))
-                                            && entry.call().begun().process() == number(said, 1)));
+                                    .anyMatch(entry -> entry.is(match.group(2), match.group(3))
+                                            && entry.call().invocation().process() == number(match, 1)));
 
     @Test
-    void sayWhatIsTrue() {
+    void reportsOnlyTrueMessages() {
         Set<String> kinds = new TreeSet<>();
         for (long seed = 0; seed < 500; seed++) {
             History history =
                     history(RandomGeneratorFactory.of("L64X128MixRandom").create(seed));
             for (Evidence evidence :
                     new ReplicatedLog().check(history, Budget.ofDefaults()).evidence()) {
-                CLAIMS.demand(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.contradiction());
                 kinds.add(evidence.title());
             }
         }
@@ -131,8 +134,8 @@ class ClaimsTest {
                         "poll-skip");
     }
 
-    private static long number(Matcher said, int group) {
-        return Long.parseLong(said.group(group));
+    private static long number(Matcher match, int group) {
+        return Long.parseLong(match.group(group));
     }
 
     /** A message and its offset in a response. */
@@ -142,15 +145,15 @@ class ClaimsTest {
         }
     }
 
-    private static Stream<Entry> entries(Facts history) {
+    private static Stream<Entry> entries(CallHistory history) {
         List<Entry> entries = new ArrayList<>();
         for (Call call : history.calls().stream()
                 .filter(Call::ok)
                 .sorted((one, other) -> Long.compare(one.end(), other.end()))
                 .toList()) {
-            if (call.answer() instanceof Map<?, ?> logs) {
+            if (call.response() instanceof Map<?, ?> logs) {
                 logs.forEach((key, log) -> ((List<?>) log).forEach(each -> entries.add(entry(call, key, each))));
-            } else if (call.answer() instanceof List<?> sent) {
+            } else if (call.response() instanceof List<?> sent) {
                 entries.add(entry(call, sent.get(0), sent.get(1)));
             }
         }
@@ -162,29 +165,30 @@ class ClaimsTest {
         return new Entry(call, String.valueOf(key), (Long) entry.get(0), String.valueOf(entry.get(1)));
     }
 
-    private static Stream<Entry> told(Facts history, Matcher said, int who, int message, int key, int offset) {
+    private static Stream<Entry> observed(
+            CallHistory history, Matcher match, int process, int message, int key, int offset) {
         return entries(history)
-                .filter(entry -> entry.call().begun().process() == number(said, who)
-                        && entry.is(said.group(message), said.group(key))
-                        && entry.offset() == number(said, offset));
+                .filter(entry -> entry.call().invocation().process() == number(match, process)
+                        && entry.is(match.group(message), match.group(key))
+                        && entry.offset() == number(match, offset));
     }
 
     /** Returns the offsets of a key that a process polled, in order. */
-    private static List<Long> polled(Facts history, long process, String key) {
+    private static List<Long> polled(CallHistory history, long process, String key) {
         return entries(history)
-                .filter(entry -> entry.call().begun().f().equals("poll")
-                        && entry.call().begun().process() == process
+                .filter(entry -> entry.call().invocation().f().equals("poll")
+                        && entry.call().invocation().process() == process
                         && entry.key().equals(key))
                 .map(Entry::offset)
                 .toList();
     }
 
-    private static Call sent(Facts history, Matcher said, int who, int message, int key) {
+    private static Call sent(CallHistory history, Matcher match, int process, int message, int key) {
         return history.calls().stream()
-                .filter(call -> call.begun().f().equals("send")
-                        && call.begun().process() == number(said, who)
-                        && List.of(said.group(key), number(said, message))
-                                .equals(call.begun().value()))
+                .filter(call -> call.invocation().f().equals("send")
+                        && call.invocation().process() == number(match, process)
+                        && List.of(match.group(key), number(match, message))
+                                .equals(call.invocation().value()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -237,9 +241,9 @@ class ClaimsTest {
     }
 
     private static void call(
-            List<Operation> operations, int process, String f, Object asked, Type type, Object answer) {
+            List<Operation> operations, int process, String f, Object request, Type type, Object response) {
         long index = operations.size();
-        operations.add(new Operation(index, index, process, Type.INVOKE, f, null, asked, null));
-        operations.add(new Operation(index + 1, index + 1, process, type, f, null, answer, null));
+        operations.add(new Operation(index, index, process, Type.INVOKE, f, null, request, null));
+        operations.add(new Operation(index + 1, index + 1, process, type, f, null, response, null));
     }
 }

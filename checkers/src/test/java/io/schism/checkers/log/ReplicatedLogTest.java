@@ -36,7 +36,7 @@ class ReplicatedLogTest {
             [[1, 7], [2, 8], [3, 7]]  | duplicate
             [[2, 8], [1, 7]]          | nonmonotonic-poll
             """)
-    void findsWhatOnePollShows(String entries, String anomaly) {
+    void detectsAnomaliesWithinOnePoll(String entries, String anomaly) {
         CheckResult result = check(TWO_SENT + "1 ok poll {\"k\": " + entries + "}");
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
@@ -65,7 +65,7 @@ class ReplicatedLogTest {
     }
 
     @Test
-    void findsAMessageThatAReaderWentPast() {
+    void detectsPollSkip() {
         String text = TWO_SENT + """
                 1 ok poll {"k": [[1, 7]]}
                 0 invoke send ["k", 9]
@@ -86,7 +86,7 @@ class ReplicatedLogTest {
     /** All polls are in order and every message is read. Only the cycle shows that process 1 never gets message 8. */
     @ParameterizedTest
     @CsvSource({"3, INVALID", "6, VALID"})
-    void findsAMessageThatWasPutBehindAReader(long offset, Verdict verdict) {
+    void detectsRealTimeCycle(long offset, Verdict verdict) {
         String text = """
                 0 invoke send ["k", 7]
                 0 ok send ["k", [5, 7]]
@@ -109,7 +109,7 @@ class ReplicatedLogTest {
     }
 
     @Test
-    void allowsAMessageBelowWhatWasReadWhileItWasSent() {
+    void allowsLowerOffsetForSendConcurrentWithPoll() {
         String text = """
                 0 invoke send ["k", 7]
                 0 ok send ["k", [5, 7]]
@@ -138,7 +138,7 @@ class ReplicatedLogTest {
     }
 
     @Test
-    void findsAReadOfWhatWasRefused() {
+    void detectsAbortedRead() {
         String text = """
                 0 invoke send ["k", 7]
                 0 fail send ["k", 7]

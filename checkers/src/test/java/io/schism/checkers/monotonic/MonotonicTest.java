@@ -28,7 +28,7 @@ class MonotonicTest {
             0 invoke read ~ 0 ok read                                                  | UNKNOWN | UNKNOWN
             0 invoke read ~ 0 info read 3                                              | UNKNOWN | UNKNOWN
             """)
-    void judges(String text, Verdict session, Verdict realtime) {
+    void returnsExpectedVerdict(String text, Verdict session, Verdict realtime) {
         assertThat(check(text, Monotonic.Scope.SESSION).verdict()).as("session").isEqualTo(session);
         assertThat(check(text, Monotonic.Scope.REALTIME).verdict())
                 .as("realtime")

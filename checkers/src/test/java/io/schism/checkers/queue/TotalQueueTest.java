@@ -39,13 +39,13 @@ class TotalQueueTest {
             0 invoke enqueue ~ 0 ok enqueue                                                                                | UNKNOWN
             0 invoke dequeue ~ 0 fail dequeue                                                                              | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 
     /** One indeterminate dequeue can explain one missing element, but not two. */
     @Test
-    void convictsWhenMoreIsMissingThanUnknownDequeuesCanHaveTaken() {
+    void reportsLossWhenIndeterminateDequeuesCannotExplainIt() {
         CheckResult result = check("""
                 0 invoke enqueue 1 ~ 0 ok enqueue 1 ~ 0 invoke enqueue 2 ~ 0 ok enqueue 2
                 1 invoke dequeue ~ 1 info dequeue ~ 0 invoke drain ~ 0 ok drain []""");

@@ -4,22 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Call;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.Call;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
-import io.schism.checkers.replay.SimulatedStore.Mistake;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Told;
-import io.schism.checkers.replay.StoreAnswer.Written;
+import io.schism.checkers.replay.SimulatedStore.Bug;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,158 +53,170 @@ class ClaimsTest {
     private static final String WRONG =
             "Wrong response at revision (?=\\d+: " + REQUEST + ")(\\d+): \\1 by process \\d+ returned ";
 
-    private static final Claims CLAIMS = new Claims()
+    private static final MessageVerifier CLAIMS = new MessageVerifier()
             .add(
                     "Events out of order: a watch from revision (\\d+) by process \\d+ delivered revision (\\d+) \\(.*\\)(?: after revision (\\d+))?"
                             + TIME,
-                    (history, said) -> tellings(history)
-                            .filter(telling -> telling.from() == number(said, 1))
-                            .map(telling -> telling.answer().changes().stream()
-                                    .map(Entry::modified)
+                    (history, message) -> deliveries(history)
+                            .filter(delivery -> delivery.from() == number(message, 1))
+                            .map(delivery -> delivery.response().changes().stream()
+                                    .map(Entry::modRevision)
                                     .toList())
-                            .anyMatch(revisions -> said.group(3) == null
-                                    ? revisions.get(0) == number(said, 2)
-                                    : revisions.lastIndexOf(number(said, 2)) > revisions.indexOf(number(said, 3))))
+                            .anyMatch(revisions -> message.group(3) == null
+                                    ? revisions.get(0) == number(message, 2)
+                                    : revisions.lastIndexOf(number(message, 2))
+                                            > revisions.indexOf(number(message, 3))))
             .add(
                     "Replicas diverged at revision (\\d+): " + DELIVERED + ", " + DELIVERED,
-                    (history, said) -> !said.group(2).equals(said.group(3))
-                            && versions(history, number(said, 1)).containsAll(List.of(plain(said, 2), plain(said, 3))))
+                    (history, message) -> !message.group(2).equals(message.group(3))
+                            && versions(history, number(message, 1))
+                                    .containsAll(List.of(plain(message, 2), plain(message, 3))))
             .add(
                     "Missing event before revision (\\d+): " + DELIVERED + TIME
                             + ", (?:but the key did not exist|which cannot follow (.*))",
-                    (history, said) -> {
-                        Entry before = before(history, said);
-                        return said.group(3) == null
+                    (history, message) -> {
+                        Entry before = before(history, message);
+                        return message.group(3) == null
                                 ? before == null || before.deleted()
                                 : before != null
-                                        && said.group(3)
+                                        && message.group(3)
                                                 .equals(before.event() + " (version=" + before.version()
-                                                        + ", create_revision=" + before.created() + ")");
+                                                        + ", create_revision=" + before.createRevision() + ")");
                     })
             .add(
                     "(?:Stale read|Write out of order): " + RETURNED
                             + ", but process \\d+ had already received revision (\\d+)" + TIME
                             + ", before the request was sent",
-                    (history, said) -> named(history, said)
+                    (history, message) -> matchingCalls(history, message)
                             .anyMatch(call -> history.calls().stream()
                                     .filter(Call::ok)
                                     .anyMatch(other -> other.end() < call.begin()
-                                            && answer(other).position() >= number(said, 3)
-                                            && number(said, 3) >= number(said, 2))))
+                                            && response(other).revision() >= number(message, 3)
+                                            && number(message, 3) >= number(message, 2))))
             .add(
                     WRONG + "(?:no prev_kv|(?:prev_kv )?" + ENTRY + ")" + TIME
                             + "; expected (?:no prev_kv|(?:prev_kv )?" + ENTRY + ")(?: in its place)?",
-                    (history, said) -> named(history, said)
-                            .anyMatch(call -> told(call, said.group(3)) && stood(history, call, said.group(4))))
+                    (history, message) -> matchingCalls(history, message)
+                            .anyMatch(call ->
+                                    delivered(call, message.group(3)) && existed(history, call, message.group(4))))
             .add(
                     WRONG + ENTRY + TIME + "; expected no further key",
-                    (history, said) -> named(history, said)
-                            .anyMatch(call -> told(call, said.group(3)) && !stood(history, call, said.group(3))))
+                    (history, message) -> matchingCalls(history, message)
+                            .anyMatch(call ->
+                                    delivered(call, message.group(3)) && !existed(history, call, message.group(3))))
             .add(
                     WRONG + "no entry for \\S+" + TIME + "; expected " + ENTRY,
-                    (history, said) -> named(history, said).anyMatch(call -> stood(history, call, said.group(3))))
+                    (history, message) ->
+                            matchingCalls(history, message).anyMatch(call -> existed(history, call, message.group(3))))
             .add(
                     WRONG + "(?:count|deleted)=(\\d+)" + TIME
                             + "; (?:the key did not exist|expected (?:count|deleted)=(\\d+))",
-                    (history, said) -> named(history, said)
-                            .anyMatch(call -> counts(answer(call)).contains(number(said, 3))
-                                    && number(said, 3) != (said.group(4) == null ? 0 : number(said, 4))))
+                    (history, message) -> matchingCalls(history, message)
+                            .anyMatch(call -> counts(response(call)).contains(number(message, 3))
+                                    && number(message, 3) != (message.group(4) == null ? 0 : number(message, 4))))
             .add(
                     WRONG + "succeeded=(true|false)" + TIME
                             + "; expected succeeded=(?!\\3)(?:true, because all comparisons hold|false, because a comparison does not hold)",
-                    (history, said) -> named(history, said)
-                            .anyMatch(call -> wentWrong(history, call, request(call), answer(call), said)))
+                    (history, message) -> matchingCalls(history, message)
+                            .anyMatch(call -> tookWrongBranch(history, call, request(call), response(call), message)))
             .add(
                     WRONG + "(\\[.*])" + TIME + "; expected (\\[.*]), sorted by \\S+(?: in descending order)?",
-                    (history, said) -> named(history, said)
-                            .anyMatch(call -> !said.group(3).equals(said.group(4))
-                                    && entries(answer(call))
-                                            .map(ClaimsTest::words)
-                                            .allMatch(said.group(3)::contains)))
+                    (history, message) -> matchingCalls(history, message)
+                            .anyMatch(call -> !message.group(3).equals(message.group(4))
+                                    && entries(response(call))
+                                            .map(ClaimsTest::format)
+                                            .allMatch(message.group(3)::contains)))
             .add(
                     "Revision used twice: " + REQUEST + " and " + REQUEST
                             + " were both acknowledged at revision (\\d+)",
-                    (history, said) -> history.calls().stream()
-                                    .filter(call -> call.ok() && answer(call).changed())
-                                    .filter(call -> answer(call).position() == number(said, 3))
+                    (history, message) -> history.calls().stream()
+                                    .filter(call -> call.ok() && response(call).changed())
+                                    .filter(call -> response(call).revision() == number(message, 3))
                                     .count()
                             > 1)
             .add(
                     "Lost write: " + RETURNED + ", but watches delivered " + EVENTS + " for that revision; expected "
                             + EVENTS,
-                    (history, said) -> named(history, said).findAny().isPresent()
-                            && !said.group(3).equals(said.group(4))
-                            && versions(history, number(said, 2)).contains(plain(said, 3)))
+                    (history, message) ->
+                            matchingCalls(history, message).findAny().isPresent()
+                                    && !message.group(3).equals(message.group(4))
+                                    && versions(history, number(message, 2)).contains(plain(message, 3)))
             .add(
                     "Key survived revocation: " + RETURNED + ", but its key (\\S+) still existed",
-                    (history, said) -> named(history, said).findAny().isPresent()
-                            && state(history, number(said, 2)).values().stream()
-                                    .anyMatch(entry -> said.group(1).equals("revoke of lease " + entry.lease())
-                                            && entry.key().equals(said.group(3))))
+                    (history, message) ->
+                            matchingCalls(history, message).findAny().isPresent()
+                                    && state(history, number(message, 2)).values().stream()
+                                            .anyMatch(
+                                                    entry -> message.group(1).equals("revoke of lease " + entry.lease())
+                                                            && entry.key().equals(message.group(3))))
             .add(
                     "Lock not released: " + RETURNED + ", but the key still existed",
-                    (history, said) -> named(history, said).findAny().isPresent()
-                            && state(history, number(said, 2))
-                                    .containsKey(said.group(1).substring("unlock ".length())))
+                    (history, message) ->
+                            matchingCalls(history, message).findAny().isPresent()
+                                    && state(history, number(message, 2))
+                                            .containsKey(message.group(1).substring("unlock ".length())))
             .add(
                     "Lock held twice: " + RETURNED
                             + " with owner (\\S+) \\(create_revision=(\\d+)\\), but the older key (\\S+) \\(create_revision=(\\d+)\\) still existed",
-                    (history, said) -> number(said, 6) < number(said, 4)
+                    (history, message) -> number(message, 6) < number(message, 4)
                             && Stream.of(3, 5).allMatch(key -> {
-                                Entry held = state(history, number(said, 2)).get(said.group(key));
-                                return held != null && held.created() == number(said, key + 1);
+                                Entry held = state(history, number(message, 2)).get(message.group(key));
+                                return held != null && held.createRevision() == number(message, key + 1);
                             }))
             .add(
                     "Unexpected write at revision (\\d+): " + DELIVERED + TIME + ", which no client wrote",
-                    (history, said) -> isThere(history, said, 2, 1)
-                            && writers(history, value(said.group(2))).findAny().isEmpty())
+                    (history, message) -> isInLog(history, message, 2, 1)
+                            && writers(history, value(message.group(2)))
+                                    .findAny()
+                                    .isEmpty())
             .add(
                     "Unexpected change at revision (\\d+): " + DELIVERED + TIME + ", which no client requested",
-                    (history, said) -> isThere(history, said, 2, 1)
-                            && unanswered(history, number(said, 1)).isEmpty())
+                    (history, message) -> isInLog(history, message, 2, 1)
+                            && indeterminateDeletes(history, number(message, 1)).isEmpty())
             .add(
                     "Unexpected change at revision (\\d+): " + DELIVERED + TIME
                             + ", but every request that could have made it is needed to explain another change",
-                    (history, said) -> isThere(history, said, 2, 1)
-                            && unanswered(history, number(said, 1)).stream()
+                    (history, message) -> isInLog(history, message, 2, 1)
+                            && indeterminateDeletes(history, number(message, 1)).stream()
                                     .allMatch(call -> log(history).keySet().stream()
-                                            .filter(position -> position != number(said, 1))
-                                            .anyMatch(position -> deletes(history, request(call), position))))
+                                            .filter(revision -> revision != number(message, 1))
+                                            .anyMatch(revision -> deletes(history, request(call), revision))))
             .add(
                     "Failed write applied: " + REQUEST + " failed" + TIME
                             + ", but (?:its (PUT \\S+) )?appears at revision (\\d+)",
-                    (history, said) -> appears(history, written(said, 2), number(said, 3))
-                            && writers(history, written(said, 2)).allMatch(Call::failed))
+                    (history, message) -> appears(history, written(message, 2), number(message, 3))
+                            && writers(history, written(message, 2)).allMatch(Call::failed))
             .add(
                     "Write applied twice: " + REQUEST
                             + " was acknowledged at revision (\\d+) and (?:its (PUT \\S+) )?also appears at revision (\\d+)",
-                    (history, said) -> appears(history, written(said, 3), number(said, 4))
-                            && number(said, 2) != number(said, 4)
-                            && writers(history, written(said, 3))
-                                    .allMatch(call -> call.ok() && answer(call).position() == number(said, 2)))
+                    (history, message) -> appears(history, written(message, 3), number(message, 4))
+                            && number(message, 2) != number(message, 4)
+                            && writers(history, written(message, 3))
+                                    .allMatch(
+                                            call -> call.ok() && response(call).revision() == number(message, 2)))
             .add(
                     "Write applied twice: " + REQUEST
                             + " was applied at revision (\\d+) and (?:its (PUT \\S+) )?also appears at revision (\\d+)",
-                    (history, said) -> number(said, 2) < number(said, 4)
+                    (history, message) -> number(message, 2) < number(message, 4)
                             && Stream.of(2, 4)
-                                    .allMatch(group -> appears(history, written(said, 3), number(said, group))))
+                                    .allMatch(group -> appears(history, written(message, 3), number(message, group))))
             .add(
                     "Torn write at revision (\\d+): watches delivered " + EVENTS + " for " + REQUEST + "; expected "
                             + EVENTS,
-                    (history, said) -> isThere(history, said, 2, 1)
-                            && !said.group(2).equals(said.group(4))
-                            && sent(history, request -> request.toString().equals(said.group(3))).stream()
+                    (history, message) -> isInLog(history, message, 2, 1)
+                            && !message.group(2).equals(message.group(4))
+                            && sent(history, request -> request.toString().equals(message.group(3))).stream()
                                     .anyMatch(call -> !call.ok() && !call.failed()));
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void sayWhatIsTrue(Mistake mistake) {
+    void reportsOnlyTrueMessages(Bug bug) {
         int messages = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            History history = Simulation.run(mistake, seed, STEPS);
+            History history = Simulation.run(bug, seed, STEPS);
             CheckResult result = new Replay().check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
-                CLAIMS.demand(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.contradiction());
                 messages++;
             }
             if (result.verdict() == Verdict.INVALID) {
@@ -214,66 +226,70 @@ class ClaimsTest {
         assertThat(messages).isPositive();
     }
 
-    private static long number(Matcher said, int group) {
-        return Long.parseLong(said.group(group));
+    private static long number(Matcher message, int group) {
+        return Long.parseLong(message.group(group));
     }
 
     /** Returns the events in a group, without the fields that distinguish them from similar events. */
-    private static String plain(Matcher said, int group) {
-        return said.group(group).replaceAll(" \\((?:version|create_revision|lease)=[^)]*\\)", "");
+    private static String plain(Matcher message, int group) {
+        return message.group(group).replaceAll(" \\((?:version|create_revision|lease)=[^)]*\\)", "");
     }
 
     /** A watch response and the start revision of its request. */
-    private record Telling(long from, Told answer) {}
+    private record Delivery(long from, WatchResponse response) {}
 
-    private static Stream<Telling> tellings(Facts history) {
+    private static Stream<Delivery> deliveries(CallHistory history) {
         return history.ok("changes").stream()
-                .map(call -> new Telling(Math.max(1, ((Changes) request(call)).from()), (Told) answer(call)));
+                .map(call ->
+                        new Delivery(Math.max(1, ((Changes) request(call)).from()), (WatchResponse) response(call)));
     }
 
     /** Returns every distinct set of events that watches delivered for a revision. */
-    private static List<String> versions(Facts history, long position) {
-        return tellings(history)
-                .filter(telling -> telling.from() <= position
-                        && position <= telling.answer().position())
-                .map(telling -> told(telling, position))
+    private static List<String> versions(CallHistory history, long revision) {
+        return deliveries(history)
+                .filter(delivery -> delivery.from() <= revision
+                        && revision <= delivery.response().revision())
+                .map(delivery -> delivered(delivery, revision))
                 .map(Entry::events)
                 .distinct()
                 .toList();
     }
 
-    private static List<Entry> told(Telling telling, long position) {
-        return telling.answer().changes().stream()
-                .filter(change -> change.modified() == position)
+    private static List<Entry> delivered(Delivery delivery, long revision) {
+        return delivery.response().changes().stream()
+                .filter(change -> change.modRevision() == revision)
                 .toList();
     }
 
     /** Returns the history index at which a client first observed this revision or a later one. */
-    private static long firstTold(Facts history, long position) {
+    private static long firstObserved(CallHistory history, long revision) {
         return history.calls().stream()
-                .filter(call -> call.ok() && answer(call).position() >= position)
+                .filter(call -> call.ok() && response(call).revision() >= revision)
                 .mapToLong(Call::end)
                 .min()
                 .orElseThrow();
     }
 
     /** Returns the events that most watches delivered, by revision. */
-    private static TreeMap<Long, List<Entry>> log(Facts history) {
+    private static TreeMap<Long, List<Entry>> log(CallHistory history) {
         Map<Long, Map<List<Entry>, Integer>> votes = new TreeMap<>();
-        tellings(history).forEach(telling -> {
-            List<Long> order =
-                    telling.answer().changes().stream().map(Entry::modified).toList();
+        deliveries(history).forEach(delivery -> {
+            List<Long> order = delivery.response().changes().stream()
+                    .map(Entry::modRevision)
+                    .toList();
             if (!order.equals(order.stream().sorted().toList())) {
                 return;
             }
-            for (long position = telling.from(); position <= telling.answer().position(); position++) {
-                votes.computeIfAbsent(position, each -> new HashMap<>())
-                        .merge(told(telling, position), 1, Integer::sum);
+            for (long revision = delivery.from();
+                    revision <= delivery.response().revision();
+                    revision++) {
+                votes.computeIfAbsent(revision, each -> new HashMap<>())
+                        .merge(delivered(delivery, revision), 1, Integer::sum);
             }
         });
         TreeMap<Long, List<Entry>> log = new TreeMap<>();
-        votes.forEach((position, each) -> log.put(
-                position,
+        votes.forEach((revision, each) -> log.put(
+                revision,
                 each.entrySet().stream()
                         .max(Map.Entry.<List<Entry>, Integer>comparingByValue()
                                 .thenComparing(version -> version.getKey().size()))
@@ -282,24 +298,24 @@ class ClaimsTest {
         return log;
     }
 
-    private static Map<String, Entry> state(Facts history, long position) {
+    private static Map<String, Entry> state(CallHistory history, long revision) {
         Map<String, Entry> state = new TreeMap<>();
-        log(history).headMap(position, true).values().stream()
+        log(history).headMap(revision, true).values().stream()
                 .flatMap(List::stream)
                 .forEach(change -> state.put(change.key(), change));
         state.values().removeIf(Entry::deleted);
         return state;
     }
 
-    private static boolean isThere(Facts history, Matcher said, int what, int position) {
-        List<Entry> changes = log(history).getOrDefault(number(said, position), List.of());
-        return Entry.events(changes).equals(plain(said, what))
-                || changes.stream().anyMatch(change -> change.event().equals(said.group(what)));
+    private static boolean isInLog(CallHistory history, Matcher message, int what, int revision) {
+        List<Entry> changes = log(history).getOrDefault(number(message, revision), List.of());
+        return Entry.events(changes).equals(plain(message, what))
+                || changes.stream().anyMatch(change -> change.event().equals(message.group(what)));
     }
 
-    private static Entry before(Facts history, Matcher said) {
-        String key = said.group(2).split("[ =]")[1];
-        return log(history).headMap(number(said, 1)).values().stream()
+    private static Entry before(CallHistory history, Matcher message) {
+        String key = message.group(2).split("[ =]")[1];
+        return log(history).headMap(number(message, 1)).values().stream()
                 .flatMap(List::stream)
                 .filter(change -> change.key().equals(key))
                 .reduce((first, last) -> last)
@@ -307,72 +323,72 @@ class ClaimsTest {
     }
 
     private static StoreRequest request(Call call) {
-        return StoreRequest.of(call.begun().f(), call.begun().value());
+        return StoreRequest.of(call.invocation().f(), call.invocation().value());
     }
 
-    private static StoreAnswer answer(Call call) {
-        return StoreAnswer.of(request(call), call.answer());
+    private static StoreResponse response(Call call) {
+        return StoreResponse.of(request(call), call.response());
     }
 
     /** Returns the calls whose request is group 1 and whose response has the revision in group 2. */
-    private static Stream<Call> named(Facts history, Matcher said) {
+    private static Stream<Call> matchingCalls(CallHistory history, Matcher message) {
         return history.calls().stream()
                 .filter(Call::ok)
-                .filter(call -> request(call).toString().equals(said.group(1))
-                        && answer(call).position() == number(said, 2));
+                .filter(call -> request(call).toString().equals(message.group(1))
+                        && response(call).revision() == number(message, 2));
     }
 
-    private static List<Call> sent(Facts history, Predicate<StoreRequest> wanted) {
+    private static List<Call> sent(CallHistory history, Predicate<StoreRequest> filter) {
         return history.calls().stream()
-                .filter(call -> wanted.test(request(call)))
+                .filter(call -> filter.test(request(call)))
                 .toList();
     }
 
-    private static Stream<Entry> entries(StoreAnswer answer) {
-        if (answer instanceof Decided decided) {
-            return decided.answers().stream().flatMap(ClaimsTest::entries);
+    private static Stream<Entry> entries(StoreResponse response) {
+        if (response instanceof TxnResult decided) {
+            return decided.responses().stream().flatMap(ClaimsTest::entries);
         }
-        return answer instanceof Found found
+        return response instanceof GetResult found
                 ? found.entries().stream()
-                : answer instanceof Deleted deleted
+                : response instanceof DeleteResult deleted
                         ? deleted.previous().stream()
-                        : answer instanceof Written written ? Stream.ofNullable(written.previous()) : Stream.of();
+                        : response instanceof PutResult written ? Stream.ofNullable(written.previous()) : Stream.of();
     }
 
-    private static List<Long> counts(StoreAnswer answer) {
-        if (answer instanceof Decided decided) {
-            return decided.answers().stream()
+    private static List<Long> counts(StoreResponse response) {
+        if (response instanceof TxnResult decided) {
+            return decided.responses().stream()
                     .flatMap(each -> counts(each).stream())
                     .toList();
         }
-        return answer instanceof Found found
+        return response instanceof GetResult found
                 ? List.of(found.count())
-                : answer instanceof Deleted deleted ? List.of(deleted.count()) : List.of();
+                : response instanceof DeleteResult deleted ? List.of(deleted.count()) : List.of();
     }
 
     /** Formats an entry as {@link #ENTRY} captures it. */
-    private static String words(Entry entry) {
+    private static String format(Entry entry) {
         return entry.toString().replaceFirst("\\)$", "");
     }
 
-    private static boolean told(Call call, String entry) {
-        return entry == null || entries(answer(call)).map(ClaimsTest::words).anyMatch(entry::equals);
+    private static boolean delivered(Call call, String entry) {
+        return entry == null || entries(response(call)).map(ClaimsTest::format).anyMatch(entry::equals);
     }
 
     /**
      * Returns whether the entry existed when the call was applied or at a revision that it read, or if the call wrote
      * it.
      */
-    private static boolean stood(Facts history, Call call, String entry) {
-        StoreAnswer answer = answer(call);
-        long now = answer.changed() ? answer.position() - 1 : answer.position();
+    private static boolean existed(CallHistory history, Call call, String entry) {
+        StoreResponse response = response(call);
+        long now = response.changed() ? response.revision() - 1 : response.revision();
         return entry == null
                 || Stream.concat(Stream.of(now), asOf(request(call)))
-                        .flatMap(position -> state(history, position).values().stream())
+                        .flatMap(revision -> state(history, revision).values().stream())
                         .flatMap(held -> Stream.of(held, held.withoutValue()))
-                        .anyMatch(held -> words(held).equals(entry))
+                        .anyMatch(held -> format(held).equals(entry))
                 || (request(call).toString().contains(value(entry))
-                        && entry.contains("mod_revision=" + answer.position() + ","));
+                        && entry.contains("mod_revision=" + response.revision() + ","));
     }
 
     private static Stream<Long> asOf(StoreRequest request) {
@@ -387,48 +403,49 @@ class ClaimsTest {
     }
 
     /** Returns the value of the event in a group, or of the put in group 1 if the message names no event. */
-    private static String written(Matcher said, int event) {
-        return value(Objects.requireNonNullElse(said.group(event), said.group(1)));
+    private static String written(Matcher message, int event) {
+        return value(Objects.requireNonNullElse(message.group(event), message.group(1)));
     }
 
-    private static boolean appears(Facts history, String value, long position) {
-        return log(history).getOrDefault(position, List.of()).stream().anyMatch(change -> value.equals(change.value()));
+    private static boolean appears(CallHistory history, String value, long revision) {
+        return log(history).getOrDefault(revision, List.of()).stream().anyMatch(change -> value.equals(change.value()));
     }
 
-    private static boolean wentWrong(Facts history, Call call, StoreRequest request, StoreAnswer answer, Matcher said) {
-        if (!(request instanceof Txn txn) || !(answer instanceof Decided decided)) {
+    private static boolean tookWrongBranch(
+            CallHistory history, Call call, StoreRequest request, StoreResponse response, Matcher message) {
+        if (!(request instanceof Txn txn) || !(response instanceof TxnResult decided)) {
             return false;
         }
-        StoreAnswer whole = answer(call);
-        Map<String, Entry> state = state(history, whole.changed() ? whole.position() - 1 : whole.position());
+        StoreResponse whole = response(call);
+        Map<String, Entry> state = state(history, whole.changed() ? whole.revision() - 1 : whole.revision());
         boolean holds = txn.comparisons().stream().allMatch(each -> each.holds(state.get(each.key())));
         if (holds != decided.succeeded()) {
-            return decided.succeeded() == Boolean.parseBoolean(said.group(3));
+            return decided.succeeded() == Boolean.parseBoolean(message.group(3));
         }
         List<StoreRequest> steps = holds ? txn.then() : txn.otherwise();
         return IntStream.range(0, steps.size())
-                .anyMatch(i ->
-                        wentWrong(history, call, steps.get(i), decided.answers().get(i), said));
+                .anyMatch(i -> tookWrongBranch(
+                        history, call, steps.get(i), decided.responses().get(i), message));
     }
 
-    private static Stream<Call> writers(Facts history, String value) {
+    private static Stream<Call> writers(CallHistory history, String value) {
         return history.calls().stream().filter(call -> (request(call) + ";").matches(".*put \\S+=" + value + "[;}].*"));
     }
 
     /** Returns the indeterminate deletes that match a revision and were sent before any client observed it. */
-    private static List<Call> unanswered(Facts history, long position) {
-        return sent(history, request -> deletes(history, request, position)).stream()
-                .filter(call -> !call.ok() && !call.failed() && call.begin() < firstTold(history, position))
+    private static List<Call> indeterminateDeletes(CallHistory history, long revision) {
+        return sent(history, request -> deletes(history, request, revision)).stream()
+                .filter(call -> !call.ok() && !call.failed() && call.begin() < firstObserved(history, revision))
                 .toList();
     }
 
     /** Returns whether the request is a delete that makes exactly the changes of this revision. */
-    private static boolean deletes(Facts history, StoreRequest request, long position) {
-        Map<String, Entry> before = state(history, position - 1);
-        List<String> gone = log(history).get(position).stream().map(Entry::key).toList();
+    private static boolean deletes(CallHistory history, StoreRequest request, long revision) {
+        Map<String, Entry> before = state(history, revision - 1);
+        List<String> gone = log(history).get(revision).stream().map(Entry::key).toList();
         return !gone.isEmpty()
                 && request instanceof Delete delete
-                && log(history).get(position).stream().allMatch(Entry::deleted)
+                && log(history).get(revision).stream().allMatch(Entry::deleted)
                 && before.keySet().stream()
                         .filter(delete.keys()::contains)
                         .toList()

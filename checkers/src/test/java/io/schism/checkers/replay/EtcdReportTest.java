@@ -63,7 +63,7 @@ class EtcdReportTest {
     private static CheckResult check(String... files) throws IOException {
         EtcdReport report = new EtcdReport();
         for (String file : files) {
-            assertThat(EtcdReport.begins(file)).isTrue();
+            assertThat(EtcdReport.isReportFile(file)).isTrue();
             InputStream in = new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8));
             report.read(in, "operations.json");
         }
@@ -81,7 +81,7 @@ class EtcdReportTest {
             0 | 4 | k1,b,3,1 k2,c,4,1 | INVALID | version=1); expected k1=b (mod_revision=3, version=2)
             0 | 3 | k1,b,3,2          | INVALID | had already received revision 4
             """)
-    void holdsReadsAgainstAcknowledgedWritesWhereNobodyWatched(
+    void checksReadsAgainstAcknowledgedWritesWithoutWatches(
             long at, long revision, String entries, Verdict expected, String reason) throws IOException {
         String[] found = entries.split(" ");
         for (int i = 0; i < found.length; i++) {
@@ -109,7 +109,7 @@ class EtcdReportTest {
     }
 
     @Test
-    void aRequestWithoutAnAnswerMayHaveTakenEffect() throws IOException {
+    void allowsIndeterminateRequestToBeApplied() throws IOException {
         String unknown = put(1, 60, "k3", "d", 5)
                 .replaceAll("\"Output\":.*,\"Return\"", "\"Output\":{\"Error\":\"timeout\"},\"Return\"");
         String events = event("k1", "a", 2, true) + "," + event("k1", "b", 3, false) + "," + event("k2", "c", 4, true);
@@ -123,7 +123,7 @@ class EtcdReportTest {
     }
 
     @Test
-    void namesFileAndLineOfWhatCannotBeRead() {
+    void reportsFileAndLineOfMalformedInput() {
         assertThatThrownBy(() -> check(WRITES + "{\"ClientId\":1,\"Input\":{\"Type\":\"merge\"}}"))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessage("operations.json:4:1: the request has the unknown type 'merge'");

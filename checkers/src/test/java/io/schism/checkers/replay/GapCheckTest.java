@@ -8,7 +8,7 @@ import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.SimulatedStore.Mistake;
+import io.schism.checkers.replay.SimulatedStore.Bug;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,9 +77,9 @@ class GapCheckTest {
     }
 
     @Test
-    void neverAccusesAHealthyStoreWhoseWatchesMissedRevisions() {
+    void reportsUnknownForCorrectStoreWhenWatchesMissedRevisions() {
         for (long seed = 0; seed < 40; seed++) {
-            History history = withoutEarlyWatches(Simulation.run(Mistake.NONE, seed, 2_000), 2 + seed);
+            History history = withoutEarlyWatches(Simulation.run(Bug.NONE, seed, 2_000), 2 + seed);
             CheckResult result = new Replay().check(history, Budget.ofDefaults());
 
             assertThat(result.verdict())
@@ -100,7 +100,7 @@ class GapCheckTest {
                 Operation completion = history.get(Math.max(i, pair));
                 if (completion.type() == Operation.Type.OK
                         && request.from() <= revision
-                        && StoreAnswer.of(request, completion.value()).position() >= revision) {
+                        && StoreResponse.of(request, completion.value()).revision() >= revision) {
                     continue;
                 }
             }

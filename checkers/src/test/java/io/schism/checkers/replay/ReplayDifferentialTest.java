@@ -9,7 +9,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
-import io.schism.checkers.replay.SimulatedStore.Mistake;
+import io.schism.checkers.replay.SimulatedStore.Bug;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,25 +23,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReplayDifferentialTest {
     @ParameterizedTest
     @EnumSource(names = {"NONE", "STALE_READ", "STALE_READ_OF_NEW_POSITION", "FORGETS_ACKNOWLEDGED_WRITE"})
-    void convictsWhatTheSearchConvicts(Mistake mistake) {
-        int convicted = 0;
+    void detectsEveryViolationThatTheSearchDetects(Bug bug) {
+        int detected = 0;
         for (long seed = 0; seed < 500; seed++) {
-            History history = Simulation.ofRegisters(mistake, seed, 150);
+            History history = Simulation.ofRegisters(bug, seed, 150);
             CheckResult search = Linearizable.builder(Models.named("register"))
                     .build()
                     .check(registers(history), Budget.ofDefaults());
             CheckResult replay = new Replay().check(history, Budget.ofDefaults());
             if (search.verdict() == Verdict.INVALID) {
-                convicted++;
+                detected++;
                 assertThat(replay.verdict())
-                        .as("%s, seed %d: %s", mistake, seed, search.reason())
+                        .as("%s, seed %d: %s", bug, seed, search.reason())
                         .isEqualTo(Verdict.INVALID);
             }
         }
-        if (mistake == Mistake.NONE) {
-            assertThat(convicted).isZero();
+        if (bug == Bug.NONE) {
+            assertThat(detected).isZero();
         } else {
-            assertThat(convicted).isPositive();
+            assertThat(detected).isPositive();
         }
     }
 
@@ -72,8 +72,8 @@ class ReplayDifferentialTest {
                 operation.error());
     }
 
-    private static @Nullable Object read(@Nullable Object answer) {
-        Object entries = ((Map<?, ?>) answer).get("entries");
+    private static @Nullable Object read(@Nullable Object response) {
+        Object entries = ((Map<?, ?>) response).get("entries");
         return entries == null ? null : ((List<?>) ((List<?>) entries).get(0)).get(2);
     }
 }

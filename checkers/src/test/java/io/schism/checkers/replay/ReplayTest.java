@@ -282,11 +282,11 @@ class ReplayTest {
                     """.formatted(meanwhile, sent, term);
         }
 
-        private static String watchOfA(String told) {
+        private static String watchOfA(String events) {
             return """
                     8 invoke changes {"key":"a","from":3}
                     8 ok changes {"at":5,"changes":[%s]}
-                    """.formatted(told);
+                    """.formatted(events);
         }
 
         /** Extends {@link #renewed} with a grant that is sent near the keep-alive and acknowledged in the same term. */
@@ -323,7 +323,7 @@ class ReplayTest {
         }
 
         /** Returns a lease with a TTL of 2 s, granted at time 0, whose key is deleted at {@code gone} ms. */
-        private static String lease(long gone) {
+        private static String lease(long deletedAt) {
             return """
                     0 invoke grant {"seconds":2} @0
                     0 ok grant {"at":1,"lease":7,"seconds":2,"term":1} @10
@@ -331,13 +331,13 @@ class ReplayTest {
                     0 ok put {"at":2} @12
                     9 invoke changes {"from":1} @13
                     9 ok changes {"at":3,"changes":[["a",2,"x",1,2,7],["a",3]]} @%d
-                    """.formatted(gone);
+                    """.formatted(deletedAt);
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void decides(Row row) {
+    void returnsExpectedVerdict(Row row) {
         CheckResult result = new Replay().check(Lines.history(row.history), Budget.ofDefaults());
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(row.verdict);
@@ -355,11 +355,11 @@ class ReplayTest {
                 "[\"a\",2,\"\",1,2,8] | version=1, lease=8); expected a (mod_revision=2, version=1, lease=7)",
                 "[\"a\",2,\"\",1,1,7] | create_revision=1); expected a (mod_revision=2, version=1, create_revision=2)",
             })
-    void namesTheFieldInWhichTwoValuesDiffer(String answered, String words) {
-        CheckResult result = new Replay().check(Lines.history(keysOnly(answered)), Budget.ofDefaults());
+    void namesTheFieldInWhichTwoValuesDiffer(String entry, String message) {
+        CheckResult result = new Replay().check(Lines.history(keysOnly(entry)), Budget.ofDefaults());
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains(words);
+        assertThat(result.reason()).contains(message);
     }
 
     @Test
@@ -379,7 +379,7 @@ class ReplayTest {
     }
 
     @Test
-    void showsALongValueByItsEndsAndItsLength() {
+    void abbreviatesLongValues() {
         String history = (WRITES + LOG).replace("\"value\":\"z\"", "\"value\":\"z" + ".".repeat(999) + "\"");
 
         assertThat(new Replay()
@@ -391,13 +391,13 @@ class ReplayTest {
 
     /** A store that does not report the lease of a key is not wrong about it. */
     @Test
-    void takesALeaseThatWasNotToldForNoContradiction() {
+    void reportsValidWhenStoreOmitsLease() {
         CheckResult result = new Replay().check(Lines.history(keysOnly("[\"a\",2,\"\",1,2,-1]")), Budget.ofDefaults());
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }
 
-    private static String keysOnly(String answered) {
+    private static String keysOnly(String entry) {
         return """
                 0 invoke grant {"seconds":60}
                 0 ok grant {"at":1,"lease":7,"seconds":60}
@@ -407,7 +407,7 @@ class ReplayTest {
                 0 ok get {"at":2,"count":1,"entries":[%s]}
                 9 invoke changes {"from":1}
                 9 ok changes {"at":2,"changes":[["a",2,"x",1,2,7]]}
-                """.formatted(answered);
+                """.formatted(entry);
     }
 
     @ParameterizedTest
@@ -433,7 +433,7 @@ class ReplayTest {
     }
 
     @Test
-    void showsWhoMadeTheChangesThatMatter() {
+    void showsTheWritesBehindAWrongResponse() {
         CheckResult result = new Replay()
                 .check(Lines.history(Row.READ_WITH_A_VALUE_OF_ANOTHER_REVISION.history), Budget.ofDefaults());
 

@@ -2,10 +2,8 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Comparison.Sign;
-import io.schism.checkers.replay.SimulatedStore.Mistake;
-import io.schism.checkers.replay.StoreAnswer.Acquired;
-import io.schism.checkers.replay.StoreAnswer.Leased;
+import io.schism.checkers.replay.Comparison.Operator;
+import io.schism.checkers.replay.SimulatedStore.Bug;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Column;
@@ -19,6 +17,8 @@ import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class Simulation {
 
     private final Random random;
     private final SimulatedStore store;
-    private final boolean refuses;
+    private final boolean failsWrites;
     private final boolean registers;
     private final List<Operation> history = new ArrayList<>();
     private final Client[] clients = new Client[CLIENTS];
@@ -46,60 +46,60 @@ final class Simulation {
 
         @Nullable StoreRequest request;
 
-        @Nullable StoreAnswer answer;
+        @Nullable StoreResponse response;
 
-        boolean refused;
+        boolean failed;
         long next = 1;
         long lease;
 
-        @Nullable Acquired lock;
+        @Nullable AcquireResponse lock;
 
         Client(int process) {
             this.process = process;
         }
     }
 
-    private Simulation(Mistake mistake, long seed, boolean registers) {
+    private Simulation(Bug bug, long seed, boolean registers) {
         this.registers = registers;
         this.random = new Random(seed);
-        this.store = new SimulatedStore(mistake, random);
-        this.refuses = mistake == Mistake.REFUSES_AND_DOES_IT;
+        this.store = new SimulatedStore(bug, random);
+        this.failsWrites = bug == Bug.APPLIES_FAILED_WRITE;
         for (int i = 0; i < CLIENTS; i++) {
             clients[i] = new Client(i);
         }
     }
 
     /** Returns a history of about this many steps. It ends with a watch that delivers all events. */
-    static History run(Mistake mistake, long seed, int steps) {
-        return run(new Simulation(mistake, seed, false), steps);
+    static History run(Bug bug, long seed, int steps) {
+        return run(new Simulation(bug, seed, false), steps);
     }
 
     /** Returns a history like {@link #run} that has only puts and gets of single keys. */
-    static History ofRegisters(Mistake mistake, long seed, int steps) {
-        return run(new Simulation(mistake, seed, true), steps);
+    static History ofRegisters(Bug bug, long seed, int steps) {
+        return run(new Simulation(bug, seed, true), steps);
     }
 
     private static History run(Simulation simulation, int steps) {
         for (int i = 0; i < steps; i++) {
             simulation.step(simulation.clients[simulation.random.nextInt(CLIENTS)]);
         }
-        simulation.conclude();
+        simulation.finish();
         return History.of(simulation.history);
     }
 
     private void step(Client client) {
         if (client.request == null) {
-            client.request = client.process % CLIENTS < 2 ? changes(client) : drawn(client);
+            client.request = client.process % CLIENTS < 2 ? changes(client) : randomRequest(client);
             record(client, Operation.Type.INVOKE, client.request.json());
             return;
         }
-        if (client.answer == null && !client.refused) {
+        if (client.response == null && !client.failed) {
             if (random.nextInt(25) == 0 && !(client.request instanceof Changes)) {
-                giveUp(client);
+                timeOut(client);
                 return;
             }
-            client.answer = store.answer(client.request);
-            client.refused = refuses && client.request instanceof Put && random.nextInt(10) == 0;
+            client.response = store.response(client.request);
+            client.failed = failsWrites && client.request instanceof Put && random.nextInt(10) == 0;
             return;
         }
         complete(client);
@@ -110,10 +110,10 @@ final class Simulation {
     }
 
     /** Times out the client's request, which may or may not be applied. */
-    private void giveUp(Client client) {
+    private void timeOut(Client client) {
         record(client, Operation.Type.INFO, client.request.json());
         if (random.nextBoolean() && !(client.request instanceof Acquire)) {
-            store.answer(client.request);
+            store.response(client.request);
         }
         clients[client.process % CLIENTS] =
                 new Client(processes - processes % CLIENTS + client.process % CLIENTS + CLIENTS);
@@ -122,15 +122,15 @@ final class Simulation {
 
     private void complete(Client client) {
         StoreRequest request = client.request;
-        StoreAnswer answer = client.answer;
-        if (client.refused) {
+        StoreResponse response = client.response;
+        if (client.failed) {
             record(client, Operation.Type.FAIL, request.json());
         } else {
-            record(client, Operation.Type.OK, answer.json());
+            record(client, Operation.Type.OK, response.json());
         }
-        if (answer instanceof Leased leased) {
+        if (response instanceof LeaseResponse leased) {
             client.lease = leased.lease();
-        } else if (answer instanceof Acquired acquired) {
+        } else if (response instanceof AcquireResponse acquired) {
             client.lock = acquired;
         } else if (request instanceof Release) {
             client.lock = null;
@@ -138,17 +138,17 @@ final class Simulation {
             client.lease = 0;
             client.lock = null;
         } else if (request instanceof Changes) {
-            client.next = Math.max(client.next, answer.position() + 1);
+            client.next = Math.max(client.next, response.revision() + 1);
         }
         client.request = null;
-        client.answer = null;
-        client.refused = false;
+        client.response = null;
+        client.failed = false;
     }
 
-    private void conclude() {
+    private void finish() {
         for (Client client : clients) {
             if (client.request != null) {
-                if (client.answer == null && !client.refused) {
+                if (client.response == null && !client.failed) {
                     record(client, Operation.Type.INFO, client.request.json());
                 } else {
                     complete(client);
@@ -158,7 +158,7 @@ final class Simulation {
         Client last = new Client(processes + CLIENTS);
         last.request = new Changes(1, true);
         record(last, Operation.Type.INVOKE, last.request.json());
-        last.answer = store.answer(last.request);
+        last.response = store.response(last.request);
         complete(last);
     }
 
@@ -174,7 +174,7 @@ final class Simulation {
                 type == Operation.Type.OK || type == Operation.Type.INVOKE ? null : "timeout"));
     }
 
-    private StoreRequest drawn(Client client) {
+    private StoreRequest randomRequest(Client client) {
         if (registers) {
             return random.nextBoolean() ? new Put(key(), "v" + values++) : new Get(key());
         }
@@ -200,7 +200,7 @@ final class Simulation {
         if (draw < 19 && client.lease != 0 && client.lock == null) {
             return new Acquire(false, "lock", client.lease, "");
         }
-        return draw == 23 ? new Compact(1 + random.nextInt((int) store.position())) : get();
+        return draw == 23 ? new Compact(1 + random.nextInt((int) store.revision())) : get();
     }
 
     private Put put(Client client) {
@@ -209,7 +209,7 @@ final class Simulation {
     }
 
     private Get get() {
-        long at = random.nextInt(5) == 0 ? 1 + random.nextInt((int) store.position()) : 0;
+        long at = random.nextInt(5) == 0 ? 1 + random.nextInt((int) store.revision()) : 0;
         Order order = random.nextInt(4) == 0
                 ? new Order(Column.values()[random.nextInt(Column.values().length)], random.nextBoolean())
                 : null;
@@ -220,8 +220,8 @@ final class Simulation {
     private Txn txn(Client client, int depth) {
         List<Comparison> comparisons = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
-            comparisons.add(
-                    new Comparison(key(), Column.VERSION, Sign.values()[random.nextInt(4)], (long) random.nextInt(4)));
+            comparisons.add(new Comparison(
+                    key(), Column.VERSION, Operator.values()[random.nextInt(4)], (long) random.nextInt(4)));
         }
         List<String> free = new ArrayList<>(List.of("k0", "k1", "k2", "k3"));
         return new Txn(comparisons, steps(client, depth, free), random.nextBoolean() ? List.of() : List.of(get0()));
@@ -234,11 +234,11 @@ final class Simulation {
             String key = free.remove(random.nextInt(free.size()));
             switch (random.nextInt(5)) {
                 case 0, 1 -> steps.add(new Put(key, "v" + values++, 0, random.nextBoolean()));
-                case 2 -> steps.add(new Delete(Keys.one(key), random.nextBoolean()));
+                case 2 -> steps.add(new Delete(KeyRange.one(key), random.nextBoolean()));
                 case 3 -> {
                     if (depth < 2) {
                         steps.add(new Txn(
-                                List.of(new Comparison(key(), Column.VERSION, Sign.GREATER, 1L)),
+                                List.of(new Comparison(key(), Column.VERSION, Operator.GREATER, 1L)),
                                 steps(client, depth + 1, free),
                                 List.of(get0())));
                     }
@@ -250,12 +250,12 @@ final class Simulation {
     }
 
     private Get get0() {
-        long at = random.nextInt(5) == 0 ? 1 + random.nextInt((int) store.position()) : 0;
+        long at = random.nextInt(5) == 0 ? 1 + random.nextInt((int) store.revision()) : 0;
         return new Get(keys(), at, 0, null, Part.ENTRIES, false);
     }
 
-    private Keys keys() {
-        return random.nextInt(3) == 0 ? Keys.prefix("k") : Keys.one(key());
+    private KeyRange keys() {
+        return random.nextInt(3) == 0 ? KeyRange.prefix("k") : KeyRange.one(key());
     }
 
     private String key() {

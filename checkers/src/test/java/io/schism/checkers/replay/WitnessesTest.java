@@ -6,7 +6,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Lines;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.SimulatedStore.Mistake;
+import io.schism.checkers.replay.SimulatedStore.Bug;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -28,10 +28,10 @@ class WitnessesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void showsEveryRevisionThatTheMessageNames(Mistake mistake) {
+    void showsEveryRevisionThatTheMessageNames(Bug bug) {
         for (long seed = 0; seed < 10; seed++) {
             for (Evidence evidence : new Replay()
-                    .check(Simulation.run(mistake, seed, 400), Budget.ofDefaults())
+                    .check(Simulation.run(bug, seed, 400), Budget.ofDefaults())
                     .evidence()) {
                 String shown = evidence.operations().stream()
                         .map(operation -> String.valueOf(operation.value()))

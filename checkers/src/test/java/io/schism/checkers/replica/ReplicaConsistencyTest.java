@@ -8,12 +8,12 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replica.Observation.Copy;
-import io.schism.checkers.replica.Observation.Occasion;
-import io.schism.checkers.replica.Observation.Place;
-import io.schism.checkers.replica.Observation.Question;
-import io.schism.checkers.replica.Observation.Silence;
-import io.schism.checkers.replica.Observation.Standing;
+import io.schism.checkers.replica.Observation.AppliedRevision;
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.Query;
+import io.schism.checkers.replica.Observation.StateHash;
+import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.replica.Observation.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicaConsistencyTest {
-    private final List<Observation> told = new ArrayList<>();
+    private final List<Observation> observations = new ArrayList<>();
     private final List<Operation> faults = new ArrayList<>();
     private long now;
 
@@ -45,8 +45,8 @@ class ReplicaConsistencyTest {
     @Test
     void detectsATermThatGoesBack() {
         healthy();
-        standing("n2", 2, "n1");
-        standing("n2", 2, "n1");
+        status("n2", 2, "n1");
+        status("n2", 2, "n1");
 
         assertViolation("term-decreased", "Term decreased: n2 reported term 2, but had already reported term 3");
     }
@@ -54,15 +54,15 @@ class ReplicaConsistencyTest {
     @Test
     void allowsLossOfTermThatMayNotBePersisted() {
         healthy();
-        standing("n2", 9, null);
-        standing("n2", 3, "n1");
+        status("n2", 9, null);
+        status("n2", 3, "n1");
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
 
         fault("disk", "begun", "n2");
-        standing("n2", 9, null);
-        standing("n2", 9, null);
+        status("n2", 9, null);
+        status("n2", 9, null);
         fault("disk", "healed", "n2");
-        standing("n2", 3, "n1");
+        status("n2", 3, "n1");
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
     }
@@ -72,7 +72,7 @@ class ReplicaConsistencyTest {
         healthy();
         fault("kill", "begun", "n2");
         fault("kill", "healed", "n2");
-        standing("n2", 1, null);
+        status("n2", 1, null);
 
         assertViolation("term-decreased", "Term decreased: n2 reported term 1, but had already reported term 3");
     }
@@ -81,8 +81,8 @@ class ReplicaConsistencyTest {
     void allowsTermLossFromStartOfWipe() {
         healthy();
         long since = now;
-        standing("n1", 0, null);
-        standing("n1", 3, null);
+        status("n1", 0, null);
+        status("n1", 3, null);
         Map<String, Object> value =
                 Map.of("id", 1L, "phase", "begun", "name", "wipe n1", "targets", List.of("n1"), "since", since);
         faults.add(new Operation(0, ++now, Operation.NEMESIS, Operation.Type.INFO, "wipe", null, value, null));
@@ -96,8 +96,8 @@ class ReplicaConsistencyTest {
         healthy();
         fault(family, "begun", "n2");
         fault(family, "healed", "n2");
-        standing("n2", 1, null);
-        standing("n2", 3, "n3");
+        status("n2", 1, null);
+        status("n2", 3, "n3");
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
     }
@@ -105,7 +105,7 @@ class ReplicaConsistencyTest {
     @Test
     void detectsAChangedVote() {
         healthy();
-        standing("n2", 3, "n3");
+        status("n2", 3, "n3");
 
         assertViolation(
                 "vote-changed", "Vote changed in term 3: n2 reported a vote for n3, but had already voted for n1");
@@ -134,7 +134,7 @@ class ReplicaConsistencyTest {
     void ignoresTermAndRoleNotReadAtomically() {
         healthy();
         leading("n1", 4);
-        told.add(new Standing("n2", occasion(), false, true, 4, null, "n2", 100, 100));
+        observations.add(new Status("n2", timing(), false, true, 4, null, "n2", 100, 100));
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
     }
@@ -167,9 +167,9 @@ class ReplicaConsistencyTest {
     @Test
     void detectsDifferentStateHashes() {
         healthy();
-        copy("n1", 120, 0, 7);
-        copy("n2", 120, 0, 8);
-        copy("n3", 120, 0, 7);
+        stateHash("n1", 120, 0, 7);
+        stateHash("n2", 120, 0, 8);
+        stateHash("n3", 120, 0, 7);
 
         assertViolation(
                 "replicas-diverged", "Replicas diverged at revision 120: the state hashes differ, n1, n3 vs. n2");
@@ -177,7 +177,7 @@ class ReplicaConsistencyTest {
 
     @Test
     void detectsStateHashThatChangesAtSameRevision() {
-        told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, 41));
+        observations.add(new StateHash("n2", new Timing(++now, ++now, false), 100, 0, 41));
         healthy();
 
         assertViolation(
@@ -186,7 +186,7 @@ class ReplicaConsistencyTest {
 
     @Test
     void acceptsFinalHashAtPreviouslySampledRevision() {
-        told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, -42));
+        observations.add(new StateHash("n2", new Timing(++now, ++now, false), 100, 0, -42));
         healthy();
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
@@ -195,9 +195,9 @@ class ReplicaConsistencyTest {
     @Test
     void comparesOnlyHashesWithSameRevisionAndBase() {
         healthy();
-        copy("n1", 120, 0, 7);
-        copy("n2", 121, 0, 8);
-        copy("n3", 120, 50, 9);
+        stateHash("n1", 120, 0, 7);
+        stateHash("n2", 121, 0, 8);
+        stateHash("n3", 120, 50, 9);
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
     }
@@ -205,9 +205,9 @@ class ReplicaConsistencyTest {
     @Test
     void detectsANodeThatSkippedAChange() {
         healthyButBehind("n2");
-        place("n1", 2310, 1174);
-        place("n2", 2310, 1173);
-        place("n3", 2310, 1174);
+        appliedRevision("n1", 2310, 1174);
+        appliedRevision("n2", 2310, 1173);
+        appliedRevision("n3", 2310, 1174);
 
         assertViolation(
                 "replicas-diverged",
@@ -217,11 +217,11 @@ class ReplicaConsistencyTest {
     @Test
     void reportsUnknownWhenNodeLags() {
         healthyButBehind("n2");
-        place("n1", 2310, 1174);
-        place("n2", 2309, 1173);
-        place("n3", 2310, 1174);
-        place("n2", 2310, 1174);
-        place("n3", 2311, 1175);
+        appliedRevision("n1", 2310, 1174);
+        appliedRevision("n2", 2309, 1173);
+        appliedRevision("n3", 2310, 1174);
+        appliedRevision("n2", 2310, 1174);
+        appliedRevision("n3", 2311, 1175);
 
         CheckResult result = result();
 
@@ -232,12 +232,12 @@ class ReplicaConsistencyTest {
     @Test
     void isUnknownWhenFinalHashIsMissing() {
         for (String node : List.of("n1", "n2", "n3")) {
-            standing(node, 3, "n1");
+            status(node, 3, "n1");
         }
         leading("n1", 3);
-        copy("n1", 100, 0, 7);
-        copy("n2", 100, 0, 7);
-        told.add(new Silence("n3", occasion(), Question.COPY, "UNAVAILABLE: io exception"));
+        stateHash("n1", 100, 0, 7);
+        stateHash("n2", 100, 0, 7);
+        observations.add(new NoResponse("n3", timing(), Query.HASH, "UNAVAILABLE: io exception"));
 
         CheckResult result = result();
 
@@ -248,12 +248,12 @@ class ReplicaConsistencyTest {
     @Test
     void comparesFinalHashesWithEarlierSamples() {
         for (String node : List.of("n1", "n2", "n3")) {
-            told.add(new Copy(node, new Occasion(++now, ++now, false), 100, 0, -42));
+            observations.add(new StateHash(node, new Timing(++now, ++now, false), 100, 0, -42));
         }
         healthy();
         assertThat(result().verdict()).as(result().reason()).isEqualTo(Verdict.VALID);
 
-        told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, 7));
+        observations.add(new StateHash("n2", new Timing(++now, ++now, false), 100, 0, 7));
 
         assertViolation(
                 "replicas-diverged", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
@@ -262,7 +262,7 @@ class ReplicaConsistencyTest {
     @Test
     void passesSingleNodeCluster() {
         leading("n1", 3);
-        copy("n1", 100, 0, 1);
+        stateHash("n1", 100, 0, 1);
 
         assertThat(result().verdict()).as(result().reason()).isEqualTo(Verdict.VALID);
     }
@@ -270,8 +270,8 @@ class ReplicaConsistencyTest {
     @Test
     void isUnknownWhenTheRunWasCutShort() {
         for (String node : List.of("n1", "n2")) {
-            standing(node, 3, "n1");
-            told.add(new Copy(node, new Occasion(++now, ++now, false), 50, 0, 1));
+            status(node, 3, "n1");
+            observations.add(new StateHash(node, new Timing(++now, ++now, false), 50, 0, 1));
         }
         leading("n1", 3);
 
@@ -287,16 +287,16 @@ class ReplicaConsistencyTest {
     @Test
     void skipsTermsOfNodesThatDoNotReportThem() {
         healthy();
-        told.removeIf(
-                each -> each instanceof Standing standing && standing.node().equals("n2"));
-        told.add(new Standing("n2", occasion(), false, false, 3, null, "n1", 100, 100));
+        observations.removeIf(
+                each -> each instanceof Status status && status.node().equals("n2"));
+        observations.add(new Status("n2", timing(), false, false, 3, null, "n1", 100, 100));
 
         assertThat(result().verdict()).as(result().reason()).isEqualTo(Verdict.VALID);
         assertThat(result().reason()).contains("not checked: n2 never reported term and leadership atomically");
 
-        told.removeIf(each -> each instanceof Standing);
+        observations.removeIf(each -> each instanceof Status);
         for (String node : List.of("n1", "n2", "n3")) {
-            told.add(new Standing(node, occasion(), false, false, 3, null, "n1", 100, 100));
+            observations.add(new Status(node, timing(), false, false, 3, null, "n1", 100, 100));
         }
 
         assertThat(result().verdict()).as(result().reason()).isEqualTo(Verdict.VALID);
@@ -306,15 +306,15 @@ class ReplicaConsistencyTest {
     @Test
     void checksOnlyHashesWhenNodesReportNothingElse() {
         healthy();
-        told.removeIf(each -> each instanceof Standing);
+        observations.removeIf(each -> each instanceof Status);
         for (String node : List.of("n1", "n2", "n3")) {
-            told.add(new Standing(node, occasion(), false, false, 0, null, null, Standing.UNTOLD, 100));
+            observations.add(new Status(node, timing(), false, false, 0, null, null, Status.NOT_REPORTED, 100));
         }
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(result().parts()).extracting(CheckResult::checker).containsExactly("state-hashes");
 
-        copy("n2", 100, 0, 8);
+        stateHash("n2", 100, 0, 8);
 
         assertViolation("replicas-diverged", "Replicas diverged at revision 100");
     }
@@ -365,8 +365,8 @@ class ReplicaConsistencyTest {
         fault("restore", "begun", "n1", "n2", "n3");
         leading("n1", 4);
         leading("n2", 4);
-        copy("n1", 200, 0, 1);
-        copy("n2", 200, 0, 2);
+        stateHash("n1", 200, 0, 1);
+        stateHash("n2", 200, 0, 2);
         fault("restore", "healed", "n1", "n2", "n3");
         restoredCluster();
 
@@ -380,14 +380,14 @@ class ReplicaConsistencyTest {
 
     /** Reuses the terms and revisions of {@link #healthy}, with a different leader and different data. */
     private void restoredCluster() {
-        standing("n1", 1, null);
+        status("n1", 1, null);
         for (int i = 0; i < 2; i++) {
             leading("n2", 3);
-            standing("n1", 3, "n2");
-            standing("n3", 3, null);
+            status("n1", 3, "n2");
+            status("n3", 3, null);
         }
         for (String node : List.of("n1", "n2", "n3")) {
-            copy(node, 100, 0, 17);
+            stateHash(node, 100, 0, 17);
         }
     }
 
@@ -401,42 +401,43 @@ class ReplicaConsistencyTest {
     private void healthy() {
         for (int i = 0; i < 2; i++) {
             leading("n1", 3);
-            standing("n2", 3, "n1");
-            standing("n3", 3, null);
+            status("n2", 3, "n1");
+            status("n3", 3, null);
         }
         for (String node : List.of("n1", "n2", "n3")) {
-            copy(node, 100, 0, -42);
+            stateHash(node, 100, 0, -42);
         }
     }
 
     private void healthyButBehind(String behind) {
         healthy();
-        told.removeIf(each -> each instanceof Copy copy && copy.node().equals(behind));
-        told.add(new Silence(behind, occasion(), Question.COPY, "it only reached revision 1173"));
+        observations.removeIf(
+                each -> each instanceof StateHash stateHash && stateHash.node().equals(behind));
+        observations.add(new NoResponse(behind, timing(), Query.HASH, "it only reached revision 1173"));
     }
 
-    private void place(String node, long applied, long position) {
-        told.add(new Place(node, occasion(), applied, position));
+    private void appliedRevision(String node, long applied, long revision) {
+        observations.add(new AppliedRevision(node, timing(), applied, revision));
     }
 
     private void leading(String node, long term) {
-        told.add(new Standing(node, occasion(), true, true, term, node, node, 100, 100));
+        observations.add(new Status(node, timing(), true, true, term, node, node, 100, 100));
     }
 
-    private void standing(String node, long term, @Nullable String vote) {
-        told.add(new Standing(node, occasion(), true, false, term, vote, "n1", 100, 100));
+    private void status(String node, long term, @Nullable String vote) {
+        observations.add(new Status(node, timing(), true, false, term, vote, "n1", 100, 100));
     }
 
     private void indices(String node, long commit, long applied) {
-        told.add(new Standing(node, occasion(), true, false, 3, null, "n1", commit, applied));
+        observations.add(new Status(node, timing(), true, false, 3, null, "n1", commit, applied));
     }
 
-    private void copy(String node, long position, long base, long digest) {
-        told.add(new Copy(node, occasion(), position, base, digest));
+    private void stateHash(String node, long revision, long base, long digest) {
+        observations.add(new StateHash(node, timing(), revision, base, digest));
     }
 
-    private Occasion occasion() {
-        return new Occasion(++now, ++now, true);
+    private Timing timing() {
+        return new Timing(++now, ++now, true);
     }
 
     private void fault(String family, String phase, String... nodes) {
@@ -446,13 +447,13 @@ class ReplicaConsistencyTest {
     }
 
     private CheckResult result() {
-        return new ReplicaConsistency(told).check(History.of(faults), Budget.ofDefaults());
+        return new ReplicaConsistency(observations).check(History.of(faults), Budget.ofDefaults());
     }
 
-    private void assertViolation(String title, String contradiction) {
+    private void assertViolation(String title, String message) {
         CheckResult result = result();
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).startsWith(contradiction);
+        assertThat(result.reason()).startsWith(message);
         assertThat(result.parts())
                 .flatExtracting(CheckResult::evidence)
                 .singleElement()

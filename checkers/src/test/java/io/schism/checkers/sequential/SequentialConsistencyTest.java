@@ -40,7 +40,7 @@ class SequentialConsistencyTest {
     }
 
     @Test
-    void allowsAStaleRead() {
+    void reportsValidWhenReadIsStale() {
         assertThat(check(reads(1, 2)).verdict()).isEqualTo(Verdict.VALID);
     }
 
@@ -56,7 +56,7 @@ class SequentialConsistencyTest {
     }
 
     @Test
-    void reportsUnknownWhenTheBudgetEnds() {
+    void reportsUnknownWhenBudgetIsExhausted() {
         assertThat(CHECKER.check(reads(1, 2), Budget.ofDefaults().withBytes(1)).verdict())
                 .isEqualTo(Verdict.UNKNOWN);
     }
@@ -132,12 +132,12 @@ class SequentialConsistencyTest {
                     .get(random.nextInt(7));
             int process = random.nextInt(3);
             long key = random.nextInt(keys);
-            Long found = random.nextInt(4) == 0 ? null : (Long) (long) random.nextInt(3);
+            Long readValue = random.nextInt(4) == 0 ? null : (Long) (long) random.nextInt(3);
             long written = random.nextInt(3);
             switch (random.nextInt(3)) {
-                case 0 -> add(operations, process, outcome, "read", key, found);
+                case 0 -> add(operations, process, outcome, "read", key, readValue);
                 case 1 -> add(operations, process, outcome, "write", key, written);
-                default -> add(operations, process, outcome, "cas", key, Arrays.asList(found, written));
+                default -> add(operations, process, outcome, "cas", key, Arrays.asList(readValue, written));
             }
         }
         return History.of(operations);
@@ -164,18 +164,18 @@ class SequentialConsistencyTest {
                             op.type() == Type.OK && op.process() == next.process() && op.index() < next.index())) {
                 continue;
             }
-            Object held = state.get(next.key());
+            Object current = state.get(next.key());
             List<?> change =
                     switch (next.f()) {
-                        case "read" -> Arrays.asList(next.value(), held);
-                        case "write" -> Arrays.asList(held, next.value());
+                        case "read" -> Arrays.asList(next.value(), current);
+                        case "write" -> Arrays.asList(current, next.value());
                         default -> (List<?>) Objects.requireNonNull(next.value());
                     };
             Map<Object, Object> after = new HashMap<>(state);
             after.put(next.key(), change.get(1));
             List<Operation> rest = new ArrayList<>(remaining);
             rest.remove(next);
-            if (Objects.equals(change.get(0), held) && hasOrder(rest, after)) {
+            if (Objects.equals(change.get(0), current) && hasOrder(rest, after)) {
                 return true;
             }
         }

@@ -35,7 +35,7 @@ class FinalSetTest {
             0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke read ~ 0 ok read 1                                           | UNKNOWN
             0 invoke add ~ 0 ok add ~ 0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke read ~ 0 ok read [1]               | UNKNOWN
             """)
-    void judges(String text, Verdict expected) {
+    void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 

@@ -39,14 +39,14 @@ class SetFullTest {
             0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke read ~ 0 ok read [1]       | UNKNOWN | UNKNOWN
             0 invoke add [a] 1 ~ 0 ok add [a] 1 ~ 0 invoke read [b] null ~ 0 ok read [b] []                 | UNKNOWN | UNKNOWN
             """)
-    void judges(String text, Verdict plain, Verdict linearizable) {
+    void returnsExpectedVerdict(String text, Verdict plain, Verdict linearizable) {
         assertThat(check(text, false).verdict()).as("plain").isEqualTo(plain);
         assertThat(check(text, true).verdict()).as("linearizable").isEqualTo(linearizable);
     }
 
     /** The last-invoked read missed the element, but a concurrent read returned it and may have taken effect later. */
     @Test
-    void callsAnElementStaleAndNotLostWhileAReadThatSawItWasUnderWay() {
+    void classifiesElementAsStaleWhenConcurrentReadReturnedIt() {
         CheckResult result = check(
                 "0 invoke add 1 ~ 0 ok add 1 ~ 1 invoke read ~ 2 invoke read ~ 2 ok read [] ~ 1 ok read [1]", false);
 
@@ -80,7 +80,7 @@ class SetFullTest {
     }
 
     @Test
-    void showsTheAddTheSightingAndTheReadThatMissedTheElement() {
+    void showsAddAndBothReadsForLostElement() {
         CheckResult result = check(
                 "0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke read ~ 0 ok read [1] ~ 3 invoke read ~ 3 ok read []", false);
 
@@ -92,7 +92,7 @@ class SetFullTest {
     }
 
     @Test
-    void neverShowsALongReadAsAnEmptyOne() {
+    void abbreviatesLongReadsInEvidence() {
         StringBuilder lines = new StringBuilder();
         List<Long> elements = new ArrayList<>();
         for (long element = 0; element < 58; element++) {

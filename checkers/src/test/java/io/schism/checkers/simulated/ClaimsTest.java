@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Call;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.Call;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import java.util.List;
@@ -26,7 +26,7 @@ class ClaimsTest {
     private static final int OPERATIONS = 60;
     private static final double MILLI = 1e6;
 
-    private static final Claims CLAIMS = new Claims()
+    private static final MessageVerifier CLAIMS = new MessageVerifier()
             .add(
                     "Lost element: final read by process \\d+ at \\S+ s did not return (\\S+), although add"
                             + " by process (\\d+) at \\S+ s had already acknowledged it",
@@ -53,7 +53,7 @@ class ClaimsTest {
                             + " by process (\\d+) at \\S+ s had already returned",
                     (history, said) -> history.ok("generate").stream()
                                     .filter(call ->
-                                            String.valueOf(call.answer()).equals(said.group(2)))
+                                            String.valueOf(call.response()).equals(said.group(2)))
                                     .filter(by(said, 1).or(by(said, 3)))
                                     .count()
                             > 1)
@@ -65,7 +65,7 @@ class ClaimsTest {
                     "Wrong total: read by process (\\d+) at \\S+ s returned a total of (\\d+), expected (\\d+)(?:.*)",
                     (history, said) -> history.ok("read").stream()
                             .filter(by(said, 1))
-                            .anyMatch(read -> ((Map<?, ?>) Objects.requireNonNull(read.answer()))
+                            .anyMatch(read -> ((Map<?, ?>) Objects.requireNonNull(read.response()))
                                             .values().stream()
                                                     .mapToLong(held -> (Long) held)
                                                     .sum()
@@ -80,12 +80,12 @@ class ClaimsTest {
                             + " but \\S+ by process (\\d+) had already returned (\\S+)(?: at \\S+ s)?",
                     (history, said) -> history.calls().stream()
                             .filter(by(said, 3))
-                            .filter(call -> String.valueOf(call.answer()).equals(said.group(4)))
+                            .filter(call -> String.valueOf(call.response()).equals(said.group(4)))
                             .anyMatch(high -> history.calls().stream()
                                     .filter(by(said, 1))
                                     .anyMatch(low -> low.begin() > high.end()
                                             && number(said, 2) < number(said, 4)
-                                            && String.valueOf(low.answer()).equals(said.group(2)))))
+                                            && String.valueOf(low.response()).equals(said.group(2)))))
             .add(
                     "Lock held twice: process (\\d+) acquired the lock(?: at \\S+ s)?, while process (\\d+) still held it",
                     ClaimsTest::shared)
@@ -101,29 +101,35 @@ class ClaimsTest {
                     "Two leaders in term (\\d+): (\\S+) and (\\S+)",
                     (history, said) -> Stream.of(2, 3)
                             .allMatch(leader -> history.ok("look").stream()
-                                    .map(call -> (Map<?, ?>) Objects.requireNonNull(call.answer()))
+                                    .map(call -> (Map<?, ?>) Objects.requireNonNull(call.response()))
                                     .anyMatch(seen -> seen.get("term").equals(number(said, 1))
                                             && seen.get("leader").equals(said.group(leader)))))
             .add(
                     "Lease expired early: read by process (\\d+) did not find the key(?: at \\S+ s)?,"
                             + " with at least (\\d+) ms of the TTL left",
                     (history, said) -> history.ok("read").stream()
-                            .filter(by(said, 1).and(read -> Boolean.FALSE.equals(read.answer())))
+                            .filter(by(said, 1).and(read -> Boolean.FALSE.equals(read.response())))
                             .anyMatch(read -> renewals(history)
                                     .filter(call -> call.end() < read.begin())
-                                    .anyMatch(call ->
-                                            (call.begun().time() - read.ended().time()) / MILLI + 20
-                                                    >= number(said, 2))))
+                                    .anyMatch(call -> (call.invocation().time()
+                                                                    - read.completion()
+                                                                            .time())
+                                                            / MILLI
+                                                    + 20
+                                            >= number(said, 2))))
             .add(
                     "Lease expired late: read by process (\\d+) still found the key(?: at \\S+ s)?,"
                             + " at least (\\d+) ms after the lease had ended",
                     (history, said) -> history.ok("read").stream()
-                            .filter(by(said, 1).and(read -> Boolean.TRUE.equals(read.answer())))
+                            .filter(by(said, 1).and(read -> Boolean.TRUE.equals(read.response())))
                             .anyMatch(read -> renewals(history)
                                     .filter(call -> call.begin() < read.end())
-                                    .allMatch(call ->
-                                            (read.begun().time() - call.ended().time()) / MILLI - 20
-                                                    >= number(said, 2))));
+                                    .allMatch(call -> (read.invocation().time()
+                                                                    - call.completion()
+                                                                            .time())
+                                                            / MILLI
+                                                    - 20
+                                            >= number(said, 2))));
 
     static List<Scenario> scenarios() {
         return Scenarios.all();
@@ -139,12 +145,12 @@ class ClaimsTest {
             History history = Clients.run(seed, OPERATIONS, store, scenario.generator(), scenario.finals());
             CheckResult result = scenario.checker().check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
-                CLAIMS.demand(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.contradiction());
                 said++;
             }
             if (result.verdict() == Verdict.INVALID) {
                 assertThat(result.reason()).startsWith(result.evidence().get(0).contradiction());
-                assertThat(result.contradictedAt().orElseThrow())
+                assertThat(result.firstViolationTime().orElseThrow())
                         .isLessThanOrEqualTo(result.evidence().stream()
                                 .mapToLong(each -> each.completedAt().orElseThrow())
                                 .min()
@@ -159,20 +165,20 @@ class ClaimsTest {
     }
 
     private static Predicate<Call> by(Matcher said, int group) {
-        return call -> call.begun().process() == number(said, group);
+        return call -> call.invocation().process() == number(said, group);
     }
 
     private static Predicate<Call> value(String text) {
-        return call -> String.valueOf(call.begun().value()).equals(text);
+        return call -> String.valueOf(call.invocation().value()).equals(text);
     }
 
     private static boolean holds(Call read, String element) {
-        return ((List<?>) Objects.requireNonNull(read.answer()))
+        return ((List<?>) Objects.requireNonNull(read.response()))
                 .stream().anyMatch(each -> String.valueOf(each).equals(element));
     }
 
     /** When the element was acknowledged. */
-    private static long added(Facts history, Matcher said, int elementGroup) {
+    private static long added(CallHistory history, Matcher said, int elementGroup) {
         return history.ok("add").stream()
                 .filter(value(said.group(elementGroup)).and(by(said, elementGroup + 1)))
                 .mapToLong(Call::end)
@@ -180,7 +186,7 @@ class ClaimsTest {
                 .orElseThrow();
     }
 
-    private static boolean missed(Facts history, Matcher said) {
+    private static boolean missed(CallHistory history, Matcher said) {
         long known = said.group(3) != null
                 ? added(history, said, 2)
                 : history.ok("read").stream()
@@ -198,9 +204,9 @@ class ClaimsTest {
                 && (said.group(5) == null || later == said.group(5).contains("concurrent"));
     }
 
-    private static long taken(Facts history, String element) {
+    private static long taken(CallHistory history, String element) {
         return history.ok("dequeue").stream()
-                        .filter(call -> String.valueOf(call.answer()).equals(element))
+                        .filter(call -> String.valueOf(call.response()).equals(element))
                         .count()
                 + history.ok("drain").stream()
                         .filter(call -> holds(call, element))
@@ -208,16 +214,16 @@ class ClaimsTest {
     }
 
     /** What bounds the counter is known from the adds, or from an earlier read and the adds after it. */
-    private static boolean counted(Facts history, Matcher said) {
+    private static boolean counted(CallHistory history, Matcher said) {
         int up = said.group(3).equals("most") ? 1 : -1;
         long bound = up * number(said, 4);
         return history.ok("read").stream()
-                .filter(by(said, 1).and(read -> String.valueOf(read.answer()).equals(said.group(2))))
+                .filter(by(said, 1).and(read -> String.valueOf(read.response()).equals(said.group(2))))
                 .anyMatch(read -> {
                     long tightest = adds(history, up, -1, read);
                     for (Call earlier : history.ok("read")) {
                         if (earlier.end() < read.begin()) {
-                            long seen = up * (Long) Objects.requireNonNull(earlier.answer());
+                            long seen = up * (Long) Objects.requireNonNull(earlier.response());
                             tightest = Math.min(tightest, seen + adds(history, up, earlier.begin(), read));
                         }
                     }
@@ -226,10 +232,10 @@ class ClaimsTest {
     }
 
     /** The most that adds can have made between an operation and the end of a read; downwards for -1. */
-    private static long adds(Facts history, int up, long since, Call read) {
+    private static long adds(CallHistory history, int up, long since, Call read) {
         long sum = 0;
         for (Call add : history.effective("add")) {
-            long amount = up * (Long) Objects.requireNonNull(add.begun().value());
+            long amount = up * (Long) Objects.requireNonNull(add.invocation().value());
             boolean may = add.begin() < read.end() && add.end() > since;
             boolean must = add.begin() > since && add.end() < read.begin();
             sum += (amount > 0 ? may : must) ? amount : 0;
@@ -237,29 +243,30 @@ class ClaimsTest {
         return sum;
     }
 
-    private static boolean saw(Facts history, Predicate<Call> who, String there, String missing) {
+    private static boolean saw(CallHistory history, Predicate<Call> who, String there, String missing) {
         return history.calls().stream().filter(who.and(Call::ok)).anyMatch(call -> {
-            String answer = String.valueOf(call.answer());
+            String answer = String.valueOf(call.response());
             return answer.matches(".*\\[r, " + there + ", [^n].*") && answer.contains("[r, " + missing + ", null]");
         });
     }
 
-    private static boolean shared(Facts history, Matcher said) {
+    private static boolean shared(CallHistory history, Matcher said) {
         return history.ok("acquire").stream()
                 .filter(by(said, 1))
                 .anyMatch(second -> history.ok("acquire").stream()
                         .filter(by(said, 2).and(first -> first.end() < second.end()))
                         .anyMatch(first -> history.calls().stream()
-                                .filter(by(said, 2).and(call -> call.begun().f().equals("release")))
+                                .filter(by(said, 2)
+                                        .and(call -> call.invocation().f().equals("release")))
                                 .noneMatch(
                                         release -> release.begin() > first.end() && release.begin() < second.end())));
     }
 
     private static long token(Call call) {
-        return call.answer() instanceof Map<?, ?> map && map.get("token") instanceof Long token ? token : -1;
+        return call.response() instanceof Map<?, ?> map && map.get("token") instanceof Long token ? token : -1;
     }
 
-    private static Stream<Call> renewals(Facts history) {
+    private static Stream<Call> renewals(CallHistory history) {
         return Stream.concat(history.ok("grant").stream(), history.ok("keep-alive").stream());
     }
 }

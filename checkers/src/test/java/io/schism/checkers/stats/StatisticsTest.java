@@ -37,7 +37,7 @@ class StatisticsTest {
     }
 
     @Test
-    void measuresLatencyOfWhatSucceeded() {
+    void measuresLatencyOfOkOperationsOnly() {
         // Given
         for (int millis = 1; millis <= 100; millis++) {
             call(0, "read", Type.OK, millis);

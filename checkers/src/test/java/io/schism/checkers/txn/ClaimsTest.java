@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Call;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.Call;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.history.History;
 import java.util.HashMap;
 import java.util.List;
@@ -26,52 +26,52 @@ class ClaimsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void sayWhatIsTrue(boolean lists) {
+    void evidenceStatementsHoldInHistory(boolean lists) {
         IsolationOptions options = IsolationOptions.builder()
                 .consistencyModels("strict-serializable")
                 .wfrKeys(true)
                 .build();
         Checker checker = lists ? new ListAppend(options) : new RwRegister(options);
-        int said = 0;
+        int match = 0;
         for (long seed = 0; seed < 600; seed++) {
             History history = lists ? RandomHistory.lists(seed, 8, true, true) : RandomHistory.registers(seed, 8, true);
             CheckResult result = checker.check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
-                Claims.demandRecorded(history, evidence);
+                MessageVerifier.assertRecorded(history, evidence);
                 if (evidence.title().equals(VersionOrderSearch.ANOMALY)) {
                     ProofChecker.verify(history, evidence);
                     continue;
                 }
-                Claims claims = new Named(evidence.explanation()).claims();
+                MessageVerifier claims = new NamedTransactions(evidence.explanation()).claims();
                 for (String clause : evidence.contradiction().split("; (?:yet )?")) {
-                    claims.demand(history, clause);
-                    said++;
+                    claims.assertTrue(history, clause);
+                    match++;
                 }
             }
         }
-        assertThat(said).isGreaterThan(1_000);
+        assertThat(match).isGreaterThan(1_000);
     }
 
     /** Resolves the names T1, T2, … of one explanation to transactions. */
-    private static final class Named {
-        private final Map<String, Long> begun = new HashMap<>();
+    private static final class NamedTransactions {
+        private final Map<String, Long> invocationIndex = new HashMap<>();
 
-        Named(String explanation) {
+        NamedTransactions(String explanation) {
             Matcher let = LET.matcher(explanation);
             while (let.find()) {
-                begun.put(let.group(1), Long.parseLong(let.group(3)));
+                invocationIndex.put(let.group(1), Long.parseLong(let.group(3)));
             }
         }
 
-        private Call call(Facts history, String name) {
+        private Call call(CallHistory history, String name) {
             return history.calls().stream()
-                    .filter(call -> call.begin() == Objects.requireNonNull(begun.get(name), name))
+                    .filter(call -> call.begin() == Objects.requireNonNull(invocationIndex.get(name), name))
                     .findFirst()
                     .orElseThrow();
         }
 
         /** Returns whether the transaction has this micro-operation. The value is formatted as in messages. */
-        private boolean did(Facts history, String name, String f, String key, String value) {
+        private boolean hasMicroOperation(CallHistory history, String name, String f, String key, String value) {
             return steps(call(history, name))
                     .anyMatch(step -> f.equals(step.get(0))
                             && key.equals(String.valueOf(step.get(1)))
@@ -79,7 +79,7 @@ class ClaimsTest {
         }
 
         private static Stream<List<?>> steps(Call call) {
-            Object value = call.ok() ? call.answer() : call.begun().value();
+            Object value = call.ok() ? call.response() : call.invocation().value();
             return ((List<?>) Objects.requireNonNull(value)).stream().map(step -> (List<?>) step);
         }
 
@@ -88,7 +88,7 @@ class ClaimsTest {
         }
 
         /** Returns whether the transaction read a list that contains {@code first} without {@code second} before it. */
-        private boolean sawFirst(Facts history, String name, String key, String first, String second) {
+        private boolean sawFirst(CallHistory history, String name, String key, String first, String second) {
             return steps(call(history, name))
                     .filter(step -> "r".equals(step.get(0)) && key.equals(step.get(1)) && step.get(2) instanceof List)
                     .map(step -> ((List<?>) step.get(2))
@@ -97,13 +97,13 @@ class ClaimsTest {
                             && (!list.contains(second) || list.indexOf(second) > list.indexOf(first)));
         }
 
-        private boolean failed(Facts history, String name) {
+        private boolean failed(CallHistory history, String name) {
             return call(history, name).failed();
         }
 
-        private boolean never(Facts history, String key, String later, String earlier) {
+        private boolean neverReadInOrder(CallHistory history, String key, String later, String earlier) {
             return history.ok("txn").stream()
-                    .flatMap(Named::steps)
+                    .flatMap(NamedTransactions::steps)
                     .filter(step -> key.equals(step.get(1)) && step.get(2) instanceof List)
                     .map(step -> ((List<?>) step.get(2))
                             .stream().map(String::valueOf).toList())
@@ -112,124 +112,139 @@ class ClaimsTest {
                             && list.indexOf(later) < list.indexOf(earlier));
         }
 
-        Claims claims() {
+        MessageVerifier claims() {
             String value = "(\\[.*?]|\\S+?)";
-            return new Claims()
-                    .add("and so on, in a cycle of \\d+ transactions", (history, said) -> true)
+            return new MessageVerifier()
+                    .add("and so on, in a cycle of \\d+ transactions", (history, match) -> true)
                     .add(
                             "process (\\d+) ran (T\\d+) before (T\\d+)",
-                            (history, said) -> call(history, said.group(2)).end()
-                                    < call(history, said.group(3)).begin())
+                            (history, match) -> call(history, match.group(2)).end()
+                                    < call(history, match.group(3)).begin())
                     .add(
                             "(T\\d+) completed \\(operation (\\d+)\\) (?:\\S+ m?s )?before (T\\d+) was invoked \\(operation (\\d+)\\)",
-                            (history, said) -> call(history, said.group(1)).end() == Long.parseLong(said.group(2))
-                                    && call(history, said.group(3)).begin() == Long.parseLong(said.group(4))
-                                    && call(history, said.group(1)).end()
-                                            < call(history, said.group(3)).begin())
+                            (history, match) -> call(history, match.group(1)).end() == Long.parseLong(match.group(2))
+                                    && call(history, match.group(3)).begin() == Long.parseLong(match.group(4))
+                                    && call(history, match.group(1)).end()
+                                            < call(history, match.group(3)).begin())
                     // Lists.
                     .add(
                             "(T\\d+) appended (\\d+) to key (\\S+) and (T\\d+) appended (\\d+) after it",
-                            (history, said) -> did(history, said.group(1), "append", said.group(3), said.group(2))
-                                    && did(history, said.group(4), "append", said.group(3), said.group(5))
-                                    && never(history, said.group(3), said.group(5), said.group(2)))
+                            (history, match) -> hasMicroOperation(
+                                            history, match.group(1), "append", match.group(3), match.group(2))
+                                    && hasMicroOperation(
+                                            history, match.group(4), "append", match.group(3), match.group(5))
+                                    && neverReadInOrder(history, match.group(3), match.group(5), match.group(2)))
                     .add(
                             "(T\\d+) read key (\\S+) as " + value + ", which ends with (T\\d+)'s append",
-                            (history, said) -> {
-                                String last = said.group(3).replaceAll(".*[\\[ ](\\d+)]", "$1");
-                                return did(history, said.group(1), "r", said.group(2), said.group(3))
-                                        && did(history, said.group(4), "append", said.group(2), last);
+                            (history, match) -> {
+                                String last = match.group(3).replaceAll(".*[\\[ ](\\d+)]", "$1");
+                                return hasMicroOperation(history, match.group(1), "r", match.group(2), match.group(3))
+                                        && hasMicroOperation(history, match.group(4), "append", match.group(2), last);
                             })
                     .add(
                             "(T\\d+) read key (\\S+) as " + value
                                     + " and so did not observe (T\\d+)'s append of (\\d+)",
-                            (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3))
-                                    && did(history, said.group(4), "append", said.group(2), said.group(5))
-                                    && !List.of(said.group(3).split("\\D+")).contains(said.group(5)))
+                            (history, match) -> hasMicroOperation(
+                                            history, match.group(1), "r", match.group(2), match.group(3))
+                                    && hasMicroOperation(
+                                            history, match.group(4), "append", match.group(2), match.group(5))
+                                    && !List.of(match.group(3).split("\\D+")).contains(match.group(5)))
                     .add(
                             "(T\\d+) read key (\\S+) as " + value
                                     + ", an intermediate state of (T\\d+), which appended to it again",
-                            (history, said) -> {
-                                String last = said.group(3).replaceAll(".*[\\[ ](\\d+)]", "$1");
-                                List<String> appends = steps(call(history, said.group(4)))
+                            (history, match) -> {
+                                String last = match.group(3).replaceAll(".*[\\[ ](\\d+)]", "$1");
+                                List<String> appends = steps(call(history, match.group(4)))
                                         .filter(step -> "append".equals(step.get(0))
-                                                && said.group(2).equals(step.get(1)))
+                                                && match.group(2).equals(step.get(1)))
                                         .map(step -> text(step.get(2)))
                                         .toList();
-                                return did(history, said.group(1), "r", said.group(2), said.group(3))
+                                return hasMicroOperation(history, match.group(1), "r", match.group(2), match.group(3))
                                         && appends.contains(last)
                                         && !appends.get(appends.size() - 1).equals(last);
                             })
                     .add(
                             "(T\\d+) read (\\d+) in key (\\S+), which was appended by the failed transaction (T\\d+)",
-                            (history, said) -> sawFirst(history, said.group(1), said.group(3), said.group(2), "")
-                                    && did(history, said.group(4), "append", said.group(3), said.group(2))
-                                    && failed(history, said.group(4)))
+                            (history, match) -> sawFirst(history, match.group(1), match.group(3), match.group(2), "")
+                                    && hasMicroOperation(
+                                            history, match.group(4), "append", match.group(3), match.group(2))
+                                    && failed(history, match.group(4)))
                     .add(
                             "(T\\d+) read (\\d+) in key (\\S+) before its own append of \\2",
-                            (history, said) -> sawFirst(history, said.group(1), said.group(3), said.group(2), "")
-                                    && did(history, said.group(1), "append", said.group(3), said.group(2)))
+                            (history, match) -> sawFirst(history, match.group(1), match.group(3), match.group(2), "")
+                                    && hasMicroOperation(
+                                            history, match.group(1), "append", match.group(3), match.group(2)))
                     .add(
                             "(T\\d+) read key (\\S+) as " + value + ", but its own earlier reads and appends imply .*",
-                            (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3)))
+                            (history, match) ->
+                                    hasMicroOperation(history, match.group(1), "r", match.group(2), match.group(3)))
                     .add(
                             "(T\\d+) appended (\\d+) to key (\\S+) before (\\d+), but (T\\d+) read \\4 without \\2 before it",
-                            (history, said) -> did(history, said.group(1), "append", said.group(3), said.group(2))
-                                    && did(history, said.group(1), "append", said.group(3), said.group(4))
-                                    && sawFirst(history, said.group(5), said.group(3), said.group(4), said.group(2)))
+                            (history, match) -> hasMicroOperation(
+                                            history, match.group(1), "append", match.group(3), match.group(2))
+                                    && hasMicroOperation(
+                                            history, match.group(1), "append", match.group(3), match.group(4))
+                                    && sawFirst(
+                                            history, match.group(5), match.group(3), match.group(4), match.group(2)))
                     .add(
                             "(T\\d+) appended (\\d+) to key (\\S+) after (\\d+), which was appended by the failed transaction (T\\d+)",
-                            (history, said) -> did(history, said.group(1), "append", said.group(3), said.group(2))
-                                    && did(history, said.group(5), "append", said.group(3), said.group(4))
-                                    && failed(history, said.group(5))
-                                    && never(history, said.group(3), said.group(2), said.group(4)))
+                            (history, match) -> hasMicroOperation(
+                                            history, match.group(1), "append", match.group(3), match.group(2))
+                                    && hasMicroOperation(
+                                            history, match.group(5), "append", match.group(3), match.group(4))
+                                    && failed(history, match.group(5))
+                                    && neverReadInOrder(history, match.group(3), match.group(2), match.group(4)))
                     .add(
                             "(T\\d+) and (T\\d+) read the same version of key (\\S+) \\((?:empty|ending in (\\d+))\\) and both appended to it",
-                            (history, said) -> Stream.of(1, 2)
-                                    .allMatch(one -> steps(call(history, said.group(one)))
+                            (history, match) -> Stream.of(1, 2)
+                                    .allMatch(one -> steps(call(history, match.group(one)))
                                             .anyMatch(step -> "r".equals(step.get(0))
-                                                    && said.group(3).equals(step.get(1))
-                                                    && (said.group(4) == null
+                                                    && match.group(3).equals(step.get(1))
+                                                    && (match.group(4) == null
                                                             ? step.get(2) == null
                                                                     || text(step.get(2))
                                                                             .equals("[]")
                                                             : text(step.get(2))
-                                                                    .matches(".*\\b" + said.group(4) + "]")))))
+                                                                    .matches(".*\\b" + match.group(4) + "]")))))
                     // Registers.
                     .add(
                             "(T\\d+) read key (\\S+) as (\\S+?), (?:which|(which was written by the failed transaction)"
                                     + "|(an intermediate value that)) (T\\d+)(?: wrote(?: and then overwrote)?)?",
-                            (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3))
-                                    && did(history, said.group(6), "w", said.group(2), said.group(3))
-                                    && (said.group(4) == null || failed(history, said.group(6)))
-                                    && (said.group(5) == null
-                                            || steps(call(history, said.group(6)))
+                            (history, match) -> hasMicroOperation(
+                                            history, match.group(1), "r", match.group(2), match.group(3))
+                                    && hasMicroOperation(history, match.group(6), "w", match.group(2), match.group(3))
+                                    && (match.group(4) == null || failed(history, match.group(6)))
+                                    && (match.group(5) == null
+                                            || steps(call(history, match.group(6)))
                                                             .filter(step -> "w".equals(step.get(0))
-                                                                    && said.group(2)
+                                                                    && match.group(2)
                                                                             .equals(step.get(1)))
                                                             .count()
                                                     > 1))
                     .add(
                             "(T\\d+) (?:read key (\\S+) as|set key (\\S+) to) (\\S+) and (T\\d+) wrote the later version (\\S+)"
                                     + " \\((?:assuming .*|null is the initial value)\\)",
-                            (history, said) -> {
-                                boolean read = said.group(2) != null;
-                                String key = read ? said.group(2) : said.group(3);
-                                return did(history, said.group(1), read ? "r" : "w", key, said.group(4))
-                                        && did(history, said.group(5), "w", key, said.group(6));
+                            (history, match) -> {
+                                boolean read = match.group(2) != null;
+                                String key = read ? match.group(2) : match.group(3);
+                                return hasMicroOperation(history, match.group(1), read ? "r" : "w", key, match.group(4))
+                                        && hasMicroOperation(history, match.group(5), "w", key, match.group(6));
                             })
                     .add(
                             "(T\\d+) read key (\\S+) as (\\S+?)(?: before its own write of that value|, but its own earlier reads and writes imply \\S+)",
-                            (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3)))
+                            (history, match) ->
+                                    hasMicroOperation(history, match.group(1), "r", match.group(2), match.group(3)))
                     .add(
                             "(T\\d+) and (T\\d+) both read key (\\S+) as (\\S+) and both overwrote it",
-                            (history, said) -> Stream.of(1, 2)
-                                    .allMatch(one -> did(history, said.group(one), "r", said.group(3), said.group(4))
-                                            && steps(call(history, said.group(one)))
+                            (history, match) -> Stream.of(1, 2)
+                                    .allMatch(one -> hasMicroOperation(
+                                                    history, match.group(one), "r", match.group(3), match.group(4))
+                                            && steps(call(history, match.group(one)))
                                                     .anyMatch(step -> "w".equals(step.get(0))
-                                                            && said.group(3).equals(step.get(1)))))
+                                                            && match.group(3).equals(step.get(1)))))
                     .add(
                             "adding the assumption \\S+ makes the version order of key \\S+ cyclic: .*",
-                            (history, said) -> true);
+                            (history, match) -> true);
         }
     }
 }

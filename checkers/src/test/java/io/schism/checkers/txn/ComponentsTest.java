@@ -75,7 +75,7 @@ class ComponentsTest {
     }
 
     @Test
-    void goesAsDeepAsTheGraphIsLong() {
+    void handlesMillionVertexCycleWithoutStackOverflow() {
         int vertices = 1_000_000;
         Digraph ring = new Digraph() {
             @Override

@@ -24,14 +24,14 @@ class DrawingTest {
     }
 
     @Test
-    void escapesWhateverStandsInValues() throws Exception {
+    void escapesSpecialCharactersInValues() throws Exception {
         CycleDrawing.Box box = new CycleDrawing.Box(
                 "T1",
                 "process <1> & \"2\"",
                 List.of("append <script> ]]>&amp;\u0001\uFFFF\uD800", "r " + "😀".repeat(60)));
 
         String svg =
-                CycleDrawing.of("a<b>&\"c\"", List.of(box, box), List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.RW)));
+                CycleDrawing.of("a<b>&\"c\"", List.of(box, box), List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.RW)));
 
         Document document = parse(svg);
         assertThat(document.getElementsByTagName("script").getLength()).isZero();
@@ -40,18 +40,18 @@ class DrawingTest {
     }
 
     @Test
-    void drawsNoMoreThanAPersonCanRead() throws Exception {
+    void truncatesLongCycles() throws Exception {
         List<CycleDrawing.Box> boxes =
                 Collections.nCopies(500, new CycleDrawing.Box("T", "somewhere", List.of("r x nil")));
 
-        String svg = CycleDrawing.of("G0", boxes, List.of(new CycleDrawing.Arrow(499, 0, Edge.Why.WW)));
+        String svg = CycleDrawing.of("G0", boxes, List.of(new CycleDrawing.Arrow(499, 0, Edge.Type.WW)));
 
         assertThat(svg).contains("… and 476 more transactions").hasSizeLessThan(20_000);
         parse(svg);
     }
 
     @Test
-    void everyAnomalyHasOne() throws Exception {
+    void drawsEveryAnomaly() throws Exception {
         for (long seed = 0; seed < 300; seed++) {
             History history = RandomHistory.lists(seed, 8, true, true);
             for (Evidence evidence :

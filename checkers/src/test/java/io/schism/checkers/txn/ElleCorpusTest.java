@@ -72,7 +72,7 @@ class ElleCorpusTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void answersAsElleDoes(Row row) throws IOException {
+    void agreesWithElle(Row row) throws IOException {
         assumeThat(CORPUS).as("the corpus lies beside the repository").isDirectory();
         History history = read(CORPUS.resolve(row.file()));
         if (row.check().containsKey("cases")) {
@@ -95,7 +95,7 @@ class ElleCorpusTest {
                         Objects.requireNonNull(row.check().get("options")))
                 .check(history, Budget.ofDefaults());
 
-        assertThat(result.verdict().word()).as(result.toString()).isEqualTo(verdict);
+        assertThat(result.verdict().id()).as(result.toString()).isEqualTo(verdict);
         assertThat(result.details().get("anomalies")).as(result.reason()).isEqualTo(expectedAnomalies);
         assertThat(new TreeSet<Object>(
                         (List<?>) Objects.requireNonNull(result.details().get("not"))))
@@ -142,7 +142,8 @@ class ElleCorpusTest {
         options.wfrKeys(Boolean.TRUE.equals(elle.get("wfr-keys?")));
         if (elle.get("transaction-order") instanceof Map<?, ?> order) {
             Map<Long, Long> numbers = new TreeMap<>();
-            order.forEach((index, place) -> numbers.put(Long.valueOf(String.valueOf(index)), (Long) place));
+            order.forEach(
+                    (index, sequenceNumber) -> numbers.put(Long.valueOf(String.valueOf(index)), (Long) sequenceNumber));
             options.transactionOrder(numbers);
         }
         return checker(model, options.build());

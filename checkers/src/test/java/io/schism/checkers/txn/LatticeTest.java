@@ -29,7 +29,7 @@ class LatticeTest {
         "duplicate-elements, read-uncommitted",
         "future-read, read-committed",
     })
-    void namesTheWeakestModelsThatAnAnomalyBreaks(String anomaly, String models) {
+    void reportsWeakestViolatedModels(String anomaly, String models) {
         List<String> not = Lattice.boundary(Set.of(anomaly)).not();
 
         assertThat(String.join(" ", not)).isEqualTo(models);
@@ -57,7 +57,7 @@ class LatticeTest {
     }
 
     @Test
-    void breaksEveryModelThatForbidsAnAnomalyWhereverItIsNamed() {
+    void everyForbiddenAnomalyViolatesSomeModel() {
         for (String model : Lattice.models()) {
             for (String anomaly : Lattice.forbiddenBy(Set.of(model))) {
                 assertThat(Lattice.boundary(Set.of(anomaly)).not())

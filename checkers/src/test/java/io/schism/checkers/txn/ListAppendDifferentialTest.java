@@ -50,7 +50,7 @@ class ListAppendDifferentialTest {
 
     @ParameterizedTest
     @EnumSource(Order.class)
-    void findsTheSameClassesOfCyclesAsTryingThemAll(Order order) {
+    void findsSameCycleClassesAsBruteForce(Order order) {
         compare(order, order == Order.PROCESS ? 64 : 0, 0, HISTORIES);
     }
 
@@ -70,12 +70,12 @@ class ListAppendDifferentialTest {
     @Tag("soak")
     @ParameterizedTest
     @EnumSource(Order.class)
-    void findsTheSameClassesOfCyclesInManyMore(Order order) {
+    void findsSameCycleClassesAsBruteForceInSoakRun(Order order) {
         compare(order, 0, HISTORIES, 10 * HISTORIES);
     }
 
     @Test
-    void neverConvictsAHistoryThatSomeOrderExplains() {
+    void neverReportsInvalidForStrictSerializableHistory() {
         for (long seed = 0; seed < HISTORIES; seed++) {
             History history = RandomHistory.lists(seed, 4, true, false);
 
@@ -90,27 +90,27 @@ class ListAppendDifferentialTest {
     }
 
     @Test
-    void decidesExactlyWhenEverythingWasReadAtTheEnd() {
+    void matchesBruteForceWhenFinalReadCoversAllKeys() {
         int valid = 0;
         for (long seed = 0; seed < HISTORIES; seed++) {
             History history = RandomHistory.lists(seed, 4, false, true);
 
             CheckResult result = checker(Order.REALTIME, 0).check(history, BUDGET);
 
-            boolean explained = NaiveIsolation.strictSerializable(history, true);
-            valid += explained ? 1 : 0;
+            boolean serializable = NaiveIsolation.strictSerializable(history, true);
+            valid += serializable ? 1 : 0;
             assertThat(result.verdict())
                     .as("seed %d: %s %s", seed, result.reason(), history.operations())
-                    .isEqualTo(explained ? Verdict.VALID : Verdict.INVALID);
+                    .isEqualTo(serializable ? Verdict.VALID : Verdict.INVALID);
         }
         assertThat(valid).isBetween(HISTORIES / 50, HISTORIES * 9 / 10);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5, 12})
-    void evidenceAloneShowsTheAnomaly(int most) {
+    void evidenceAloneReproducesAnomaly(int maxTransactions) {
         for (long seed = 0; seed < HISTORIES / 5; seed++) {
-            History history = RandomHistory.lists(seed, most, true, seed % 3 == 0);
+            History history = RandomHistory.lists(seed, maxTransactions, true, seed % 3 == 0);
             CheckResult result = checker(Order.REALTIME, 0).check(history, BUDGET);
             for (Evidence evidence : result.evidence()) {
                 CheckResult again = checker(Order.REALTIME, 64).check(History.of(evidence.operations()), BUDGET);

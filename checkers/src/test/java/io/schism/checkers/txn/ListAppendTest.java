@@ -120,29 +120,31 @@ class ListAppendTest {
 
     @ParameterizedTest
     @MethodSource("anomalies")
-    void convictsTheAnomalyAndPassesWithoutIt(String anomaly, String not, History broken, History whole) {
-        CheckResult convicted = ListAppend.ofDefaults().check(broken, BUDGET);
-        CheckResult passed = ListAppend.ofDefaults().check(whole, BUDGET);
+    void detectsAnomalyAndPassesControl(String anomaly, String violatedModel, History anomalous, History control) {
+        CheckResult detected = ListAppend.ofDefaults().check(anomalous, BUDGET);
+        CheckResult controlResult = ListAppend.ofDefaults().check(control, BUDGET);
 
-        assertThat(passed.verdict()).as(passed.toString()).isEqualTo(Verdict.VALID);
-        assertThat(convicted.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(listed(convicted, "anomalies")).contains(anomaly);
-        assertThat(listed(convicted, "not")).contains(not);
-        assertThat(convicted.evidence()).extracting(Evidence::title).contains(anomaly);
+        assertThat(controlResult.verdict()).as(controlResult.toString()).isEqualTo(Verdict.VALID);
+        assertThat(detected.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(listed(detected, "anomalies")).contains(anomaly);
+        assertThat(listed(detected, "not")).contains(violatedModel);
+        assertThat(detected.evidence()).extracting(Evidence::title).contains(anomaly);
     }
 
     @ParameterizedTest
     @MethodSource("anomalies")
-    void evidenceAloneShowsTheAnomaly(String anomaly, String not, History broken, History whole) {
-        CheckResult convicted = ListAppend.ofDefaults().check(broken, BUDGET);
-        Evidence evidence = convicted.evidence().stream()
-                .filter(shown -> shown.title().equals(anomaly))
+    void evidenceAloneReproducesAnomaly(String anomaly, String violatedModel, History anomalous, History control) {
+        CheckResult detected = ListAppend.ofDefaults().check(anomalous, BUDGET);
+        Evidence evidence = detected.evidence().stream()
+                .filter(candidate -> candidate.title().equals(anomaly))
                 .findFirst()
                 .orElseThrow();
 
         CheckResult again = ListAppend.ofDefaults().check(History.of(evidence.operations()), BUDGET);
 
-        assertThat(listed(again, "anomalies")).as(not + whole.size()).contains(anomaly);
+        assertThat(listed(again, "anomalies"))
+                .as(violatedModel + control.size())
+                .contains(anomaly);
     }
 
     private static List<String> listed(CheckResult result, String detail) {
@@ -152,12 +154,13 @@ class ListAppendTest {
 
     @ParameterizedTest
     @MethodSource("anomalies")
-    void passesUnderModelsThatAllowIt(String anomaly, String not, History broken, History whole) {
+    void toleratesAnomalyWhenNoModelForbidsIt(
+            String anomaly, String violatedModel, History anomalous, History control) {
         IsolationOptions none = IsolationOptions.builder().consistencyModels().build();
 
-        CheckResult result = new ListAppend(none).check(broken, BUDGET);
+        CheckResult result = new ListAppend(none).check(anomalous, BUDGET);
 
-        assertThat(result.verdict()).as(not + whole.size()).isNotEqualTo(Verdict.INVALID);
+        assertThat(result.verdict()).as(violatedModel + control.size()).isNotEqualTo(Verdict.INVALID);
         if (!anomaly.endsWith("-realtime")) {
             assertThat(listed(result, "tolerated")).contains(anomaly);
         }
@@ -188,7 +191,7 @@ class ListAppendTest {
     }
 
     @Test
-    void findsWhatOnlyTheOrderOfAProcessForbids() {
+    void detectsCycleThroughProcessOrder() {
         IsolationOptions session = IsolationOptions.builder()
                 .consistencyModels("strong-session-serializable")
                 .build();
@@ -204,7 +207,7 @@ class ListAppendTest {
     }
 
     @Test
-    void takesAnAppendThatNeverCompletedAsPossible() {
+    void treatsPendingAppendAsIndeterminate() {
         History history = TxnHistory.of("0 > ax1", "1 > rx", "1 + rx[1]", "2 > rx", "2 + rx");
 
         CheckResult result = ListAppend.ofDefaults().check(history, BUDGET);
@@ -213,7 +216,7 @@ class ListAppendTest {
     }
 
     @Test
-    void doesNotKnowWhenNothingRelatesTheTransactions() {
+    void reportsUnknownWithoutDependencies() {
         CheckResult result = ListAppend.ofDefaults().check(TxnHistory.concurrent("ax1"), BUDGET);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
@@ -221,13 +224,13 @@ class ListAppendTest {
     }
 
     @Test
-    void doesNotKnowAnythingOfAnEmptyHistory() {
+    void reportsUnknownForEmptyHistory() {
         assertThat(ListAppend.ofDefaults().check(History.of(List.of()), BUDGET).verdict())
                 .isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
-    void doesNotGuessWhenAValueWasAppendedTwice() {
+    void reportsUnknownWhenValueIsAppendedTwice() {
         CheckResult result = ListAppend.ofDefaults().check(TxnHistory.concurrent("ax1", "ax1", "rx[1]"), BUDGET);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
@@ -236,7 +239,7 @@ class ListAppendTest {
     }
 
     @Test
-    void reportsWhatItFoundEvenWhenTheInferenceMustEnd() {
+    void reportsAnomaliesFoundBeforeInferenceStops() {
         CheckResult result = ListAppend.ofDefaults().check(TxnHistory.concurrent("ax1", "ax1", "ay1 ry"), BUDGET);
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
@@ -246,7 +249,7 @@ class ListAppendTest {
     }
 
     @Test
-    void doesNotKnowWhatAForeignOperationMeans() {
+    void reportsUnknownForNonTransactionalOperation() {
         History history = History.of(List.of(
                 new Operation(0, 0, 0, Operation.Type.INVOKE, "read", null, null, null),
                 new Operation(1, 1, 0, Operation.Type.OK, "read", null, 5L, null)));
@@ -268,7 +271,7 @@ class ListAppendTest {
     }
 
     @Test
-    void saysSoWhenTheBudgetEnds() {
+    void reportsUnknownWhenBudgetIsExhausted() {
         History history = Simulation.run(1, Simulation.Level.STRICT, true, 5, 20_000, 0);
 
         CheckResult time = ListAppend.ofDefaults().check(history, BUDGET.withTime(Duration.ofNanos(1)));
@@ -280,7 +283,7 @@ class ListAppendTest {
     }
 
     @Test
-    void countsAllCasesAndShowsTheFirst() {
+    void countsAllOccurrencesAndLimitsEvidence() {
         List<String> transactions = new ArrayList<>();
         for (String key : List.of("a", "b", "c", "d", "e")) {
             transactions.addAll(Arrays.asList("a" + key + "1 r" + key, "r" + key + "[1]"));
@@ -294,7 +297,7 @@ class ListAppendTest {
     }
 
     @Test
-    void assumesNothingBeforeTheHistoryWhenToldThatItStartsEmpty() {
+    void reportsUnwrittenReadWhenKeysStartEmpty() {
         History history = TxnHistory.concurrent("ax1", "rx[9]", "rx[9,1]");
         IsolationOptions empty = IsolationOptions.builder().emptyAtStart(true).build();
 
@@ -304,7 +307,7 @@ class ListAppendTest {
     }
 
     @Test
-    void refusesNamesThatItDoesNotKnow() {
+    void rejectsUnknownModelAndAnomalyNames() {
         assertThatThrownBy(() -> IsolationOptions.builder().consistencyModels("serialisable"))
                 .hasMessageStartingWith("unknown consistency model \"serialisable\"; use one of");
         assertThatThrownBy(() -> IsolationOptions.builder().anomalies("G3"))

@@ -25,7 +25,7 @@ final class NaiveIsolation {
             return outcome == Operation.Type.OK;
         }
 
-        boolean possible() {
+        boolean mayHaveCommitted() {
             return outcome != Operation.Type.FAIL;
         }
     }
@@ -33,14 +33,14 @@ final class NaiveIsolation {
     private final List<Txn> txns = new ArrayList<>();
     private final Order order;
     private final Set<String> cycles = new HashSet<>();
-    private final Edge.Why[][] data;
+    private final Edge.Type[][] data;
 
     private NaiveIsolation(History history, Order order) {
         this.order = order;
-        for (int position = 0; position < history.size(); position++) {
-            Operation operation = history.get(position);
+        for (int index = 0; index < history.size(); index++) {
+            Operation operation = history.get(index);
             if (operation.type() == Operation.Type.INVOKE) {
-                int pair = history.pairOf(position);
+                int pair = history.pairOf(index);
                 Operation last = pair == History.NONE ? operation : history.get(pair);
                 Operation.Type outcome = pair == History.NONE ? Operation.Type.INFO : last.type();
                 List<List<?>> mops = new ArrayList<>();
@@ -51,12 +51,12 @@ final class NaiveIsolation {
                         txns.size(),
                         operation.process(),
                         outcome,
-                        position,
+                        index,
                         pair == History.NONE ? Integer.MAX_VALUE : pair,
                         mops));
             }
         }
-        this.data = new Edge.Why[txns.size()][txns.size()];
+        this.data = new Edge.Type[txns.size()][txns.size()];
     }
 
     /** Returns the classes of all cycles in a list-append history. */
@@ -97,7 +97,7 @@ final class NaiveIsolation {
             return true;
         }
         for (Txn next : txns) {
-            if (placed.contains(next) || !next.possible() || mustWait(next, placed)) {
+            if (placed.contains(next) || !next.mayHaveCommitted() || mustWait(next, placed)) {
                 continue;
             }
             Map<Object, Object> after = run(next, state, lists);
@@ -145,11 +145,11 @@ final class NaiveIsolation {
         return "r".equals(mop.get(0));
     }
 
-    private void edge(Txn from, Txn to, Edge.Why why) {
-        if (from != to && from.possible() && to.possible()) {
-            Edge.Why before = data[from.number()][to.number()];
-            if (before == null || before.compareTo(why) > 0) {
-                data[from.number()][to.number()] = why;
+    private void edge(Txn from, Txn to, Edge.Type type) {
+        if (from != to && from.mayHaveCommitted() && to.mayHaveCommitted()) {
+            Edge.Type before = data[from.number()][to.number()];
+            if (before == null || before.compareTo(type) > 0) {
+                data[from.number()][to.number()] = type;
             }
         }
     }
@@ -186,16 +186,16 @@ final class NaiveIsolation {
 
     private void listEdge(Txn one, List<?> a, Txn other, List<?> b, List<?> order) {
         if (!reads(a) && !reads(b) && order.contains(a.get(2)) && next(order.indexOf(a.get(2)), b, order)) {
-            edge(one, other, Edge.Why.WW);
+            edge(one, other, Edge.Type.WW);
         }
         if (other.ok() && !reads(a) && reads(b) && Objects.equals(last(b), a.get(2))) {
-            edge(one, other, Edge.Why.WR);
+            edge(one, other, Edge.Type.WR);
         }
         if (one.ok() && reads(a) && !reads(b)) {
             Object last = last(a);
             boolean known = last == null || order.contains(last);
             if (known && next(last == null ? -1 : order.indexOf(last), b, order)) {
-                edge(one, other, Edge.Why.RW);
+                edge(one, other, Edge.Type.RW);
             }
         }
     }
@@ -248,15 +248,15 @@ final class NaiveIsolation {
                     List<@Nullable Object> read = externalRead(one, key);
                     List<@Nullable Object> reads = externalRead(other, key);
                     if (wrote != null && !reads.isEmpty() && wrote.equals(reads.get(0))) {
-                        edge(one, other, Edge.Why.WR);
+                        edge(one, other, Edge.Type.WR);
                     }
                     if (wrote != null && writes != null && later.contains(List.of(key, wrote, writes))) {
-                        edge(one, other, Edge.Why.WW);
+                        edge(one, other, Edge.Type.WW);
                     }
                     if (!read.isEmpty() && writes != null) {
                         Object saw = read.get(0);
                         if (saw == null || later.contains(List.of(key, saw, writes))) {
-                            edge(one, other, Edge.Why.RW);
+                            edge(one, other, Edge.Type.RW);
                         }
                     }
                 }
@@ -265,11 +265,11 @@ final class NaiveIsolation {
     }
 
     private boolean ordered(Txn from, Txn to) {
-        boolean possible = from.ok() && to.possible() && from.completed() < to.invoked();
+        boolean mayHaveCommitted = from.ok() && to.mayHaveCommitted() && from.completed() < to.invoked();
         return switch (order) {
             case NONE -> false;
-            case PROCESS -> possible && from.process() == to.process();
-            case REALTIME -> possible;
+            case PROCESS -> mayHaveCommitted && from.process() == to.process();
+            case REALTIME -> mayHaveCommitted;
         };
     }
 
@@ -284,15 +284,15 @@ final class NaiveIsolation {
             if (next.number() < start.number() || (next != start && visited.contains(next)) || next == at) {
                 continue;
             }
-            List<Edge.Why> whys = new ArrayList<>();
+            List<Edge.Type> types = new ArrayList<>();
             if (data[at.number()][next.number()] != null) {
-                whys.add(data[at.number()][next.number()]);
+                types.add(data[at.number()][next.number()]);
             }
             if (ordered(at, next)) {
-                whys.add(order == Order.PROCESS ? Edge.Why.PROCESS : Edge.Why.REALTIME);
+                types.add(order == Order.PROCESS ? Edge.Type.PROCESS : Edge.Type.REALTIME);
             }
-            for (Edge.Why why : whys) {
-                steps.add(new Edge(at.number(), next.number(), why));
+            for (Edge.Type type : types) {
+                steps.add(new Edge(at.number(), next.number(), type));
                 if (next == start) {
                     cycles.add(DependencyCycle.of(steps).anomaly());
                 } else {

@@ -58,16 +58,16 @@ class PreloadedRowsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("registers")
-    void comeBeforeEveryWrite(String name, IsolationOptions options, History broken, History whole) {
-        CheckResult convicted = new RwRegister(options).check(broken, BUDGET);
-        CheckResult passed = new RwRegister(options).check(whole, BUDGET);
+    void ordersInitialValueBeforeEveryWrite(String name, IsolationOptions options, History anomalous, History control) {
+        CheckResult detected = new RwRegister(options).check(anomalous, BUDGET);
+        CheckResult controlResult = new RwRegister(options).check(control, BUDGET);
 
-        assertThat(convicted.verdict()).as(convicted.reason()).isEqualTo(Verdict.INVALID);
-        assertThat(passed.verdict()).as(passed.reason()).isEqualTo(Verdict.VALID);
+        assertThat(detected.verdict()).as(detected.reason()).isEqualTo(Verdict.INVALID);
+        assertThat(controlResult.verdict()).as(controlResult.reason()).isEqualTo(Verdict.VALID);
     }
 
     @Test
-    void areExplainedAsWhatWasThereFirst() {
+    void explainsEdgeByInitialValue() {
         CheckResult result = new RwRegister(SERIALIZABLE).check(TxnHistory.concurrent("wx1 wy1", "rx9 ry1"), BUDGET);
 
         assertThat(result.reason())
@@ -75,7 +75,7 @@ class PreloadedRowsTest {
     }
 
     @Test
-    void mayBeGiven() {
+    void usesConfiguredInitialValue() {
         IsolationOptions zero = IsolationOptions.builder().initial(0L).build();
 
         assertThat(new RwRegister(zero)
@@ -94,19 +94,19 @@ class PreloadedRowsTest {
 
     /** Replacing the initial null of every key with a value must not change the verdict. */
     @Test
-    void areJudgedAsUnsetKeysAre() {
+    void givesSameVerdictAsForUnsetKeys() {
         int invalid = 0;
         for (long seed = 0; seed < HISTORIES; seed++) {
             IsolationOptions options = IsolationOptions.builder()
                     .consistencyModels(ListAppendDifferentialTest.model(Order.values()[(int) (seed % 3)]))
                     .build();
-            invalid += same(new RwRegister(options), RandomHistory.registers(seed, 5, true), seed);
-            same(new ListAppend(options), RandomHistory.lists(seed, 5, true, seed % 2 == 0), seed);
+            invalid += assertSameVerdict(new RwRegister(options), RandomHistory.registers(seed, 5, true), seed);
+            assertSameVerdict(new ListAppend(options), RandomHistory.lists(seed, 5, true, seed % 2 == 0), seed);
         }
         assertThat(invalid).isBetween(HISTORIES / 20, HISTORIES * 19 / 20);
     }
 
-    private static int same(Checker checker, History unset, long seed) {
+    private static int assertSameVerdict(Checker checker, History unset, long seed) {
         CheckResult expected = checker.check(unset, BUDGET);
         History preloaded = History.of(
                 unset.operations().stream().map(PreloadedRowsTest::preloaded).toList());
@@ -128,12 +128,13 @@ class PreloadedRowsTest {
         List<Object> steps = new ArrayList<>();
         for (Object step : transaction) {
             List<?> mop = (List<?>) step;
-            steps.add("r".equals(mop.get(0)) ? Arrays.asList("r", mop.get(1), held(mop.get(2), lists)) : mop);
+            steps.add(
+                    "r".equals(mop.get(0)) ? Arrays.asList("r", mop.get(1), withInitialValue(mop.get(2), lists)) : mop);
         }
         return operation.withKeyAndValue(operation.key(), steps);
     }
 
-    private static @Nullable Object held(@Nullable Object read, boolean lists) {
+    private static @Nullable Object withInitialValue(@Nullable Object read, boolean lists) {
         if (!lists) {
             return read == null ? Long.valueOf(900) : read;
         }

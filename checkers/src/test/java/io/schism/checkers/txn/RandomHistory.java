@@ -33,17 +33,17 @@ final class RandomHistory {
     private record Txn(int process, Operation.Type outcome, List<Mop> mops) {}
 
     /** Generates a list-append history. {@code readAtEnd} adds a final transaction that reads every key. */
-    static History lists(long seed, int most, boolean unknown, boolean readAtEnd) {
-        return new RandomHistory(seed, true).make(most, unknown, readAtEnd);
+    static History lists(long seed, int maxTransactions, boolean unknown, boolean readAtEnd) {
+        return new RandomHistory(seed, true).generate(maxTransactions, unknown, readAtEnd);
     }
 
     /** Generates a register history. */
-    static History registers(long seed, int most, boolean unknown) {
-        return new RandomHistory(seed, false).make(most, unknown, false);
+    static History registers(long seed, int maxTransactions, boolean unknown) {
+        return new RandomHistory(seed, false).generate(maxTransactions, unknown, false);
     }
 
-    private History make(int most, boolean unknown, boolean readAtEnd) {
-        int count = 2 + random.nextInt(most - 1);
+    private History generate(int maxTransactions, boolean unknown, boolean readAtEnd) {
+        int count = 2 + random.nextInt(maxTransactions - 1);
         int processes = 1 + random.nextInt(count);
         long value = 1;
         for (int t = 0; t < count; t++) {

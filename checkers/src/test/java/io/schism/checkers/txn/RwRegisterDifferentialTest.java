@@ -49,7 +49,7 @@ class RwRegisterDifferentialTest {
     @Tag("soak")
     @ParameterizedTest
     @ValueSource(ints = {0, WFR, SEQUENTIAL, LINEARIZABLE, WFR | SEQUENTIAL | LINEARIZABLE})
-    void findsTheSameClassesOfCyclesInManyMore(int assumptions) {
+    void findsSameCycleClassesAsBruteForceInSoakRun(int assumptions) {
         compare(assumptions, HISTORIES, 10 * HISTORIES);
     }
 
@@ -64,7 +64,7 @@ class RwRegisterDifferentialTest {
                 WFR | LINEARIZABLE,
                 WFR | SEQUENTIAL | LINEARIZABLE
             })
-    void findsTheSameClassesOfCyclesAsTryingThemAll(int assumptions) {
+    void findsSameCycleClassesAsBruteForce(int assumptions) {
         compare(assumptions, 0, HISTORIES);
     }
 
@@ -91,14 +91,14 @@ class RwRegisterDifferentialTest {
     }
 
     @Test
-    void neverConvictsAHistoryThatSomeOrderExplains() {
-        int explained = 0;
+    void neverReportsInvalidForStrictSerializableHistory() {
+        int serializable = 0;
         for (long seed = 0; seed < HISTORIES * 3; seed++) {
             History history = RandomHistory.registers(seed, 4, true);
             if (!NaiveIsolation.strictSerializable(history, false)) {
                 continue;
             }
-            explained++;
+            serializable++;
             for (int assumptions = 0; assumptions < 8; assumptions++) {
                 CheckResult result = checker(Order.REALTIME, assumptions).check(history, BUDGET);
 
@@ -107,12 +107,12 @@ class RwRegisterDifferentialTest {
                         .isNotEqualTo(Verdict.INVALID);
             }
         }
-        assertThat(explained).isGreaterThan(100);
+        assertThat(serializable).isGreaterThan(100);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, WFR | LINEARIZABLE})
-    void evidenceAloneShowsTheAnomaly(int assumptions) {
+    void evidenceAloneReproducesAnomaly(int assumptions) {
         // The evidence may omit the writer of a value, which must not be mistaken for the initial value.
         RwRegister alone = new RwRegister(
                 options(Order.REALTIME, assumptions).emptyAtStart(true).build());
@@ -139,20 +139,20 @@ class RwRegisterDifferentialTest {
         Versions(History history, int assumptions) {
             List<Txn> all = NaiveIsolation.transactions(history);
             if ((assumptions & WFR) != 0) {
-                take(readThenWritten(all));
+                addIfAcyclic(readThenWritten(all));
             }
             if ((assumptions & SEQUENTIAL) != 0) {
-                take(successive(all, (a, b) -> a.process() == b.process()));
+                addIfAcyclic(successive(all, (a, b) -> a.process() == b.process()));
             }
             if ((assumptions & LINEARIZABLE) != 0) {
-                take(successive(all, (a, b) -> true));
+                addIfAcyclic(successive(all, (a, b) -> true));
             }
         }
 
-        private void take(Set<List<@Nullable Object>> more) {
+        private void addIfAcyclic(Set<List<@Nullable Object>> more) {
             Set<List<?>> both = new HashSet<>(later);
             both.addAll(more);
-            if (circular(both)) {
+            if (hasCycle(both)) {
                 cyclic = true;
                 return;
             }
@@ -206,7 +206,7 @@ class RwRegisterDifferentialTest {
 
         private static boolean touches(Txn txn, Object key) {
             return (txn.ok() && !NaiveIsolation.externalRead(txn, key).isEmpty())
-                    || (txn.possible() && NaiveIsolation.externalWrite(txn, key) != null);
+                    || (txn.mayHaveCommitted() && NaiveIsolation.externalWrite(txn, key) != null);
         }
 
         private static boolean before(Txn a, Txn b) {
@@ -221,7 +221,7 @@ class RwRegisterDifferentialTest {
         }
 
         /** Returns whether some key's version order is cyclic, given that null precedes all other versions. */
-        private static boolean circular(Set<List<?>> pairs) {
+        private static boolean hasCycle(Set<List<?>> pairs) {
             List<List<?>> open = new ArrayList<>(pairs);
             boolean more = true;
             while (more) {

@@ -130,29 +130,31 @@ class RwRegisterTest {
 
     @ParameterizedTest
     @MethodSource("anomalies")
-    void convictsTheAnomalyAndPassesWithoutIt(String anomaly, String not, History broken, History whole) {
-        CheckResult convicted = new RwRegister(ASSUMING).check(broken, BUDGET);
-        CheckResult passed = new RwRegister(ASSUMING).check(whole, BUDGET);
+    void detectsAnomalyAndPassesControl(String anomaly, String violatedModel, History anomalous, History control) {
+        CheckResult detected = new RwRegister(ASSUMING).check(anomalous, BUDGET);
+        CheckResult controlResult = new RwRegister(ASSUMING).check(control, BUDGET);
 
-        assertThat(passed.verdict()).as(passed.toString()).isEqualTo(Verdict.VALID);
-        assertThat(convicted.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(listed(convicted, "anomalies")).contains(anomaly);
-        assertThat(listed(convicted, "not")).contains(not);
-        assertThat(convicted.evidence()).extracting(Evidence::title).contains(anomaly);
+        assertThat(controlResult.verdict()).as(controlResult.toString()).isEqualTo(Verdict.VALID);
+        assertThat(detected.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(listed(detected, "anomalies")).contains(anomaly);
+        assertThat(listed(detected, "not")).contains(violatedModel);
+        assertThat(detected.evidence()).extracting(Evidence::title).contains(anomaly);
     }
 
     @ParameterizedTest
     @MethodSource("anomalies")
-    void evidenceAloneShowsTheAnomaly(String anomaly, String not, History broken, History whole) {
-        CheckResult convicted = new RwRegister(ASSUMING).check(broken, BUDGET);
-        Evidence evidence = convicted.evidence().stream()
-                .filter(shown -> shown.title().equals(anomaly))
+    void evidenceAloneReproducesAnomaly(String anomaly, String violatedModel, History anomalous, History control) {
+        CheckResult detected = new RwRegister(ASSUMING).check(anomalous, BUDGET);
+        Evidence evidence = detected.evidence().stream()
+                .filter(candidate -> candidate.title().equals(anomaly))
                 .findFirst()
                 .orElseThrow();
 
         CheckResult again = new RwRegister(ASSUMING).check(History.of(evidence.operations()), BUDGET);
 
-        assertThat(listed(again, "anomalies")).as(not + whole.size()).contains(anomaly);
+        assertThat(listed(again, "anomalies"))
+                .as(violatedModel + control.size())
+                .contains(anomaly);
     }
 
     private static List<String> listed(CheckResult result, String detail) {
@@ -161,7 +163,7 @@ class RwRegisterTest {
     }
 
     @Test
-    void leavesAnAssumptionOutThatLeadsToACircle() {
+    void dropsAssumptionThatMakesVersionOrderCyclic() {
         History history =
                 TxnHistory.of("0 > wx1", "0 + wx1", "0 > wx2", "0 + wx2", "1 > rx", "1 + rx2", "1 > rx", "1 + rx1");
 
@@ -175,7 +177,7 @@ class RwRegisterTest {
     }
 
     @Test
-    void usesTheOrderThatTheDatabaseItselfGives() {
+    void usesReportedTransactionOrder() {
         History history = TxnHistory.concurrent("wx1 wy2", "rx1 wy5", "wy8 wx4", "rx4 ry5");
         IsolationOptions ordered = IsolationOptions.builder()
                 .transactionOrder(Map.of(4L, 10L, 5L, 20L, 6L, 30L))
@@ -192,7 +194,7 @@ class RwRegisterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void passesTheHistoryThatElleConvictsUnderLinearizableKeys(boolean alsoOthers) throws IOException {
+    void acceptsHistoryThatElleRejectsUnderLinearizableKeys(boolean alsoOthers) throws IOException {
         Path file = Path.of("..", "..", "shared", "bench", "elle-linearizable-keys.jsonl");
         assumeThat(file).as("the shared histories lie beside the repository").exists();
         IsolationOptions options = IsolationOptions.builder()
@@ -207,7 +209,7 @@ class RwRegisterTest {
     }
 
     @Test
-    void doesNotGuessWhenAValueWasWrittenTwice() {
+    void reportsUnknownWhenValueIsWrittenTwice() {
         CheckResult result = RwRegister.ofDefaults().check(TxnHistory.concurrent("wx1", "wx1", "rx1"), BUDGET);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);

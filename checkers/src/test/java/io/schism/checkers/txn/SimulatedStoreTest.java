@@ -38,12 +38,12 @@ class SimulatedStoreTest {
 
     @ParameterizedTest
     @EnumSource(value = Level.class, mode = EnumSource.Mode.EXCLUDE, names = "READ_UNCOMMITTED")
-    void passesWhatTheStoreKeeps(Level level) {
+    void reportsValidForGuaranteedModel(Level level) {
         for (long seed = 0; seed < SEEDS; seed++) {
             for (boolean lists : new boolean[] {true, false}) {
                 History history = Simulation.run(seed, level, lists, 5, 60, 0.05);
 
-                CheckResult result = checker(lists, level.keeps()).check(history, BUDGET);
+                CheckResult result = checker(lists, level.guarantee()).check(history, BUDGET);
 
                 assertThat(result.verdict()).as("seed %d: %s", seed, result).isEqualTo(Verdict.VALID);
             }
@@ -58,25 +58,25 @@ class SimulatedStoreTest {
         "READ_COMMITTED, snapshot-isolation, G-single-item",
         "READ_UNCOMMITTED, read-committed, G1",
     })
-    void convictsTheStoreOfWhatItDoesNotKeep(Level level, String model, String anomaly) {
+    void detectsAnomalyUnderStrongerModel(Level level, String model, String anomaly) {
         for (boolean lists : new boolean[] {true, false}) {
-            int convicted = 0;
+            int invalid = 0;
             boolean named = false;
             for (long seed = 0; seed < SEEDS; seed++) {
                 History history = Simulation.run(seed, level, lists, 5, 60, 0.05);
 
                 CheckResult result = checker(lists, model).check(history, BUDGET);
 
-                convicted += result.verdict() == Verdict.INVALID ? 1 : 0;
+                invalid += result.verdict() == Verdict.INVALID ? 1 : 0;
                 named |= String.valueOf(result.details().get("anomalies")).contains(anomaly);
             }
-            assertThat(convicted).as("lists %s", lists).isGreaterThan(SEEDS / 10);
+            assertThat(invalid).as("lists %s", lists).isGreaterThan(SEEDS / 10);
             assertThat(named).as("lists %s", lists).isTrue();
         }
     }
 
     @Test
-    void renamingChangesNothing() {
+    void renamingPreservesResult() {
         for (long seed = 0; seed < SEEDS; seed++) {
             boolean lists = seed % 2 == 0;
             Level level = Level.values()[(int) (seed / 2 % 5)];
@@ -94,7 +94,7 @@ class SimulatedStoreTest {
     }
 
     @Test
-    void wideningATransactionNeverConvicts() {
+    void wideningIntervalsNeverMakesHistoryInvalid() {
         for (long seed = 0; seed < SEEDS * 2; seed++) {
             boolean lists = seed % 2 == 0;
             History history = Simulation.run(seed, Level.STALE_READS, lists, 4, 12, 0.1);

@@ -27,40 +27,40 @@ final class Simulation {
         /** Every write is visible at once. */
         READ_UNCOMMITTED("");
 
-        private final String keeps;
+        private final String guarantee;
 
-        Level(String keeps) {
-            this.keeps = keeps;
+        Level(String guarantee) {
+            this.guarantee = guarantee;
         }
 
         /** Returns the strongest consistency model that this level guarantees. */
-        String keeps() {
-            return keeps;
+        String guarantee() {
+            return guarantee;
         }
     }
 
     private final Random random;
     private final Level level;
     private final boolean lists;
-    private final double unknown;
+    private final double indeterminateRate;
     private final List<Map<String, List<Long>>> states = new ArrayList<>();
     private final Map<String, Integer> writtenAt = new HashMap<>();
     private final Map<String, Long> nextValue = new HashMap<>();
     private final List<Operation> operations = new ArrayList<>();
     private final Map<String, Running> locks = new HashMap<>();
 
-    private Simulation(long seed, Level level, boolean lists, double unknown) {
+    private Simulation(long seed, Level level, boolean lists, double indeterminateRate) {
         this.random = new Random(seed);
         this.level = level;
         this.lists = lists;
-        this.unknown = unknown;
+        this.indeterminateRate = indeterminateRate;
         states.add(new HashMap<>());
     }
 
     /** A transaction in progress. */
     private static final class Running {
         final int process;
-        final List<List<@Nullable Object>> asked = new ArrayList<>();
+        final List<List<@Nullable Object>> requested = new ArrayList<>();
         final List<List<@Nullable Object>> done = new ArrayList<>();
         final Map<String, List<Long>> own = new HashMap<>();
         final Set<String> wrote = new HashSet<>();
@@ -74,10 +74,11 @@ final class Simulation {
     /**
      * Generates a history.
      *
-     * @param unknown the probability that a committed transaction is recorded as indeterminate
+     * @param indeterminateRate the probability that a committed transaction is recorded as indeterminate
      */
-    static History run(long seed, Level level, boolean lists, int sessions, int transactions, double unknown) {
-        return new Simulation(seed, level, lists, unknown).run(sessions, transactions);
+    static History run(
+            long seed, Level level, boolean lists, int sessions, int transactions, double indeterminateRate) {
+        return new Simulation(seed, level, lists, indeterminateRate).run(sessions, transactions);
     }
 
     private History run(int sessions, int transactions) {
@@ -120,23 +121,23 @@ final class Simulation {
         for (int i = 0; i < size; i++) {
             String key = "k" + random.nextInt(3);
             if (random.nextBoolean()) {
-                txn.asked.add(Arrays.asList("r", key, null));
+                txn.requested.add(Arrays.asList("r", key, null));
             } else {
                 long value = nextValue.merge(key, 1L, Long::sum);
-                txn.asked.add(Arrays.asList(lists ? "append" : "w", key, value));
+                txn.requested.add(Arrays.asList(lists ? "append" : "w", key, value));
             }
         }
-        record(process, Operation.Type.INVOKE, txn.asked);
+        record(process, Operation.Type.INVOKE, txn.requested);
         return txn;
     }
 
     private boolean atomically(Running txn) {
         txn.began = states.size() - 1;
-        boolean readOnly = txn.asked.stream().allMatch(mop -> "r".equals(mop.get(0)));
+        boolean readOnly = txn.requested.stream().allMatch(mop -> "r".equals(mop.get(0)));
         if (level == Level.STALE_READS && readOnly) {
             txn.began = random.nextInt(states.size());
         }
-        while (txn.done.size() < txn.asked.size()) {
+        while (txn.done.size() < txn.requested.size()) {
             perform(txn, states.get(txn.began));
         }
         return commit(txn);
@@ -147,14 +148,14 @@ final class Simulation {
             txn.began = states.size() - 1;
             return false;
         }
-        if (txn.done.size() == txn.asked.size()) {
+        if (txn.done.size() == txn.requested.size()) {
             return commit(txn);
         }
-        List<@Nullable Object> next = txn.asked.get(txn.done.size());
+        List<@Nullable Object> next = txn.requested.get(txn.done.size());
         if (level == Level.READ_COMMITTED && !"r".equals(next.get(0))) {
             if (locks.getOrDefault(String.valueOf(next.get(1)), txn) != txn) {
                 locks.values().removeIf(owner -> owner == txn);
-                record(txn.process, Operation.Type.FAIL, txn.asked);
+                record(txn.process, Operation.Type.FAIL, txn.requested);
                 return true;
             }
             locks.put(String.valueOf(next.get(1)), txn);
@@ -164,7 +165,7 @@ final class Simulation {
     }
 
     private void perform(Running txn, Map<String, List<Long>> seen) {
-        List<@Nullable Object> mop = txn.asked.get(txn.done.size());
+        List<@Nullable Object> mop = txn.requested.get(txn.done.size());
         String key = String.valueOf(mop.get(1));
         List<Long> value = new ArrayList<>(seen.getOrDefault(key, List.of()));
         value.addAll(txn.own.getOrDefault(key, List.of()));
@@ -198,15 +199,15 @@ final class Simulation {
         boolean conflict = level == Level.SNAPSHOT
                 && txn.wrote.stream().anyMatch(key -> writtenAt.getOrDefault(key, 0) > txn.began);
         if (conflict) {
-            record(txn.process, Operation.Type.FAIL, txn.asked);
+            record(txn.process, Operation.Type.FAIL, txn.requested);
             return true;
         }
         locks.values().removeIf(owner -> owner == txn);
         if (!txn.own.isEmpty()) {
             apply(txn.own);
         }
-        boolean lost = random.nextDouble() < unknown;
-        record(txn.process, lost ? Operation.Type.INFO : Operation.Type.OK, lost ? txn.asked : txn.done);
+        boolean lost = random.nextDouble() < indeterminateRate;
+        record(txn.process, lost ? Operation.Type.INFO : Operation.Type.OK, lost ? txn.requested : txn.done);
         return true;
     }
 

@@ -25,18 +25,18 @@ final class TransactionBenchmark {
 
     public static void main(String[] arguments) throws IOException {
         Path file = Path.of(arguments[0]);
-        int times = Integer.parseInt(arguments[1]);
+        int repetitions = Integer.parseInt(arguments[1]);
         History history = HistoryReader.read(file);
         String name = String.valueOf(file.getFileName()).replace(".jsonl", "");
         Checker checker = name.startsWith("append") ? ListAppend.ofDefaults() : RwRegister.ofDefaults();
-        long[] wall = new long[times];
-        long[] processor = new long[times];
+        long[] wall = new long[repetitions];
+        long[] cpu = new long[repetitions];
         Verdict verdict = Verdict.UNKNOWN;
-        for (int i = 0; i < times; i++) {
+        for (int i = 0; i < repetitions; i++) {
             long wallStart = System.nanoTime();
-            long processorStart = processorNanos();
+            long cpuStart = cpuNanos();
             CheckResult result = checker.check(history, Budget.ofDefaults());
-            processor[i] = processorNanos() - processorStart;
+            cpu[i] = cpuNanos() - cpuStart;
             wall[i] = System.nanoTime() - wallStart;
             verdict = result.verdict();
         }
@@ -45,14 +45,14 @@ final class TransactionBenchmark {
                 Locale.ROOT,
                 "| %s | %s | %d | %.0f ms | %.0f ms | %s |%n",
                 name,
-                verdict.word(),
+                verdict.id(),
                 history.invocations(),
-                median(processor) / 1e6,
+                median(cpu) / 1e6,
                 median(wall) / 1e6,
                 peak());
     }
 
-    private static long processorNanos() {
+    private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 

@@ -18,22 +18,22 @@ final class TxnHistory {
     static History of(String... lines) {
         List<Operation> operations = new ArrayList<>();
         for (String line : lines) {
-            String[] words = line.strip().split(" +");
+            String[] tokens = line.strip().split(" +");
             Operation.Type type =
-                    switch (words[1]) {
+                    switch (tokens[1]) {
                         case ">" -> Operation.Type.INVOKE;
                         case "+" -> Operation.Type.OK;
                         case "-" -> Operation.Type.FAIL;
                         default -> Operation.Type.INFO;
                     };
             List<Object> mops = new ArrayList<>();
-            for (String word : Arrays.asList(words).subList(2, words.length)) {
-                mops.add(mop(word));
+            for (String token : Arrays.asList(tokens).subList(2, tokens.length)) {
+                mops.add(mop(token));
             }
             operations.add(new Operation(
                     operations.size(),
                     operations.size() * 1_000L,
-                    Integer.parseInt(words[0]),
+                    Integer.parseInt(tokens[0]),
                     type,
                     "txn",
                     null,
@@ -65,9 +65,9 @@ final class TxnHistory {
         return of(lines.toArray(String[]::new));
     }
 
-    private static List<@Nullable Object> mop(String word) {
-        String f = word.startsWith("a") ? "append" : word.substring(0, 1);
-        return Arrays.asList(f, word.substring(1, 2), value(word.substring(2)));
+    private static List<@Nullable Object> mop(String token) {
+        String f = token.startsWith("a") ? "append" : token.substring(0, 1);
+        return Arrays.asList(f, token.substring(1, 2), value(token.substring(2)));
     }
 
     private static @Nullable Object value(String text) {

@@ -106,7 +106,7 @@ class VersionOrderTest {
         for (long bytes = 100; bytes < 10_000; bytes += 100) {
             CheckResult result =
                     RwRegister.ofDefaults().check(history, Budget.ofDefaults().withBytes(bytes));
-            outcomes.add(result.verdict().word() + " " + result.reason());
+            outcomes.add(result.verdict().id() + " " + result.reason());
         }
 
         assertThat(outcomes)

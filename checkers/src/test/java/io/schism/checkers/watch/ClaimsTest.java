@@ -3,9 +3,9 @@ package io.schism.checkers.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.Claims;
-import io.schism.checkers.Claims.Facts;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.MessageVerifier;
+import io.schism.checkers.MessageVerifier.CallHistory;
 import io.schism.checkers.history.History;
 import io.schism.checkers.watch.WatchSimulationTest.Bug;
 import java.util.ArrayList;
@@ -26,161 +26,169 @@ class ClaimsTest {
     private static final String WATCH = ": a watch by process (\\d+) ";
     private static final String EVENT = "((?:PUT \\S+?=.+?|DELETE \\S+) at revision \\d+)";
 
-    private static final Claims CLAIMS = new Claims()
+    private static final MessageVerifier CLAIMS = new MessageVerifier()
             .add(
                     "Unrequested event" + WATCH + "requested prefix '(.*)' but delivered " + EVENT,
-                    (history, said) -> said.group(2).equals(asked(history, said).get("key"))
-                            && told(history, said, 3)
-                            && !said.group(3).split(" ")[1].startsWith(said.group(2)))
-            .add("Events out of order" + WATCH + "delivered " + EVENT + " after revision (\\d+)", (history, said) -> {
-                List<Map<?, ?>> events = events(asked(history, said));
-                return events.stream()
-                        .filter(event -> words(event).equals(said.group(2)))
-                        .anyMatch(event -> events.subList(0, events.lastIndexOf(event)).stream()
-                                .anyMatch(earlier ->
-                                        revision(earlier) == number(said, 3) && revision(earlier) > revision(event)));
-            })
+                    (history, message) ->
+                            message.group(2).equals(watchOf(history, message).get("key"))
+                                    && delivered(history, message, 3)
+                                    && !message.group(3).split(" ")[1].startsWith(message.group(2)))
+            .add(
+                    "Events out of order" + WATCH + "delivered " + EVENT + " after revision (\\d+)",
+                    (history, message) -> {
+                        List<Map<?, ?>> events = events(watchOf(history, message));
+                        return events.stream()
+                                .filter(event -> format(event).equals(message.group(2)))
+                                .anyMatch(event -> events.subList(0, events.lastIndexOf(event)).stream()
+                                        .anyMatch(earlier -> revision(earlier) == number(message, 3)
+                                                && revision(earlier) > revision(event)));
+                    })
             .add(
                     "Duplicate event" + WATCH + "delivered " + EVENT + " twice",
-                    (history, said) -> events(asked(history, said)).stream()
-                                    .filter(event -> words(event).equals(said.group(2)))
+                    (history, message) -> events(watchOf(history, message)).stream()
+                                    .filter(event -> format(event).equals(message.group(2)))
                                     .count()
                             > 1)
             .add(
                     "Split revision" + WATCH + "delivered revision (\\d+) in two responses",
-                    (history, said) -> responses(asked(history, said))
+                    (history, message) -> responses(watchOf(history, message))
                                     .filter(response -> events(response).stream()
-                                            .anyMatch(event -> revision(event) == number(said, 2)))
+                                            .anyMatch(event -> revision(event) == number(message, 2)))
                                     .count()
                             > 1)
             .add(
                     "Wrong progress notification" + WATCH + "delivered " + EVENT
                             + " after a progress notification for revision (\\d+)",
-                    (history, said) -> {
+                    (history, message) -> {
                         List<Map<?, ?>> responses =
-                                responses(asked(history, said)).toList();
-                        int promise = promise(responses, number(said, 3));
-                        return responses.subList(promise, responses.size()).stream()
+                                responses(watchOf(history, message)).toList();
+                        int progressIndex = progressIndex(responses, number(message, 3));
+                        return responses.subList(progressIndex, responses.size()).stream()
                                 .flatMap(response -> events(response).stream())
-                                .anyMatch(event ->
-                                        words(event).equals(said.group(2)) && revision(event) <= number(said, 3));
+                                .anyMatch(event -> format(event).equals(message.group(2))
+                                        && revision(event) <= number(message, 3));
                     })
             .add(
                     "Wrong progress notification" + WATCH
                             + "delivered a progress notification for revision (\\d+) after revision (\\d+)",
-                    (history, said) -> {
+                    (history, message) -> {
                         List<Map<?, ?>> responses =
-                                responses(asked(history, said)).toList();
-                        return number(said, 2) < number(said, 3)
-                                && responses.subList(0, promise(responses, number(said, 2))).stream()
-                                        .anyMatch(response -> revision(response) == number(said, 3)
+                                responses(watchOf(history, message)).toList();
+                        return number(message, 2) < number(message, 3)
+                                && responses.subList(0, progressIndex(responses, number(message, 2))).stream()
+                                        .anyMatch(response -> revision(response) == number(message, 3)
                                                 || events(response).stream()
-                                                        .anyMatch(event -> revision(event) == number(said, 3)));
+                                                        .anyMatch(event -> revision(event) == number(message, 3)));
                     })
             .add(
                     "Wrong start revision" + WATCH + "requested start_revision=(\\d+) but began with " + EVENT,
-                    (history, said) -> {
-                        Map<?, ?> first = events(asked(history, said)).get(0);
-                        return asked(history, said).get("from").equals(number(said, 2))
-                                && words(first).equals(said.group(3))
-                                && revision(first) < number(said, 2);
+                    (history, message) -> {
+                        Map<?, ?> first = events(watchOf(history, message)).get(0);
+                        return watchOf(history, message).get("from").equals(number(message, 2))
+                                && format(first).equals(message.group(3))
+                                && revision(first) < number(message, 2);
                     })
             .add(
                     "Wrong start revision" + WATCH
                             + "requested start_revision=(\\d+) but began at revision (\\d+), skipping " + EVENT,
-                    (history, said) -> asked(history, said).get("from").equals(number(said, 2))
-                            && revision(events(asked(history, said)).get(0)) == number(said, 3)
-                            && everywhere(history)
-                                    .anyMatch(event -> words(event).equals(said.group(4))
-                                            && revision(event) >= number(said, 2)
-                                            && revision(event) < number(said, 3)))
+                    (history, message) -> watchOf(history, message).get("from").equals(number(message, 2))
+                            && revision(events(watchOf(history, message)).get(0)) == number(message, 3)
+                            && allEvents(history)
+                                    .anyMatch(event -> format(event).equals(message.group(4))
+                                            && revision(event) >= number(message, 2)
+                                            && revision(event) < number(message, 3)))
             .add(
                     "Wrong IsCreate" + WATCH + "delivered " + EVENT
                             + " with IsCreate=(true|false), but (?:a delete cannot create a key"
                             + "|the key already had the value (.+)|the key did not exist before)",
-                    (history, said) -> events(asked(history, said)).stream()
-                            .filter(event -> words(event).equals(said.group(2)))
+                    (history, message) -> events(watchOf(history, message)).stream()
+                            .filter(event -> format(event).equals(message.group(2)))
                             .filter(event ->
-                                    event.get("create").equals(said.group(3).equals("true")))
+                                    event.get("create").equals(message.group(3).equals("true")))
                             .anyMatch(event -> "delete".equals(event.get("type"))
-                                    || held(history, event).anyMatch(value -> Objects.equals(value, said.group(4)))))
+                                    || previousValues(history, event)
+                                            .anyMatch(value -> Objects.equals(value, message.group(4)))))
             .add(
                     "Wrong IsCreate" + WATCH + "delivered " + EVENT
                             + " with IsCreate=(true|false), but the event has version=(\\d+)",
-                    (history, said) -> events(asked(history, said)).stream()
-                            .filter(event -> words(event).equals(said.group(2)))
+                    (history, message) -> events(watchOf(history, message)).stream()
+                            .filter(event -> format(event).equals(message.group(2)))
                             .anyMatch(event ->
-                                    event.get("create").equals(said.group(3).equals("true"))
-                                            && event.get("version").equals(number(said, 4))
-                                            && event.get("create").equals(number(said, 4) != 1)))
+                                    event.get("create").equals(message.group(3).equals("true"))
+                                            && event.get("version").equals(number(message, 4))
+                                            && event.get("create").equals(number(message, 4) != 1)))
             .add(
                     "Unreliable watch" + WATCH + "delivered " + EVENT + " \\(version=(\\d+)\\) directly after " + EVENT
                             + "(?: \\(version=(\\d+)\\))?",
-                    (history, said) -> {
-                        List<String> told = events(asked(history, said)).stream()
-                                .filter(event -> said.group(2).split("[ =]")[1].equals(event.get("key")))
-                                .map(event -> words(event) + " " + event.get("version"))
+                    (history, message) -> {
+                        List<String> delivered = events(watchOf(history, message)).stream()
+                                .filter(event ->
+                                        message.group(2).split("[ =]")[1].equals(event.get("key")))
+                                .map(event -> format(event) + " " + event.get("version"))
                                 .toList();
-                        int later = told.indexOf(said.group(2) + " " + said.group(3));
+                        int later = delivered.indexOf(message.group(2) + " " + message.group(3));
                         return later > 0
-                                && told.get(later - 1).equals(said.group(4) + " " + said.group(5))
-                                && number(said, 3) != (said.group(5) == null ? 1 : number(said, 5) + 1);
+                                && delivered.get(later - 1).equals(message.group(4) + " " + message.group(5))
+                                && number(message, 3) != (message.group(5) == null ? 1 : number(message, 5) + 1);
                     })
             .add(
                     "Unreliable watch" + WATCH + "delivered " + EVENT + ", but another response has " + EVENT,
-                    (history, said) -> told(history, said, 2)
-                            && !told(history, said, 3)
-                            && everywhere(history)
-                                    .anyMatch(event -> words(event).equals(said.group(3))))
+                    (history, message) -> delivered(history, message, 2)
+                            && !delivered(history, message, 3)
+                            && allEvents(history)
+                                    .anyMatch(event -> format(event).equals(message.group(3))))
             .add(
                     "Unreliable watch" + WATCH + "covered revisions (\\d+) to (\\d+) but omitted " + EVENT,
-                    (history, said) -> !told(history, said, 4)
-                            && asked(history, said).get("from").equals(number(said, 2))
-                            && everywhere(history)
-                                    .anyMatch(event -> words(event).equals(said.group(4))
-                                            && revision(event) >= number(said, 2)
-                                            && revision(event) <= number(said, 3))
-                            && Stream.concat(events(asked(history, said)).stream(), responses(asked(history, said)))
-                                    .anyMatch(each -> revision(each) == number(said, 3)))
+                    (history, message) -> !delivered(history, message, 4)
+                            && watchOf(history, message).get("from").equals(number(message, 2))
+                            && allEvents(history)
+                                    .anyMatch(event -> format(event).equals(message.group(4))
+                                            && revision(event) >= number(message, 2)
+                                            && revision(event) <= number(message, 3))
+                            && Stream.concat(
+                                            events(watchOf(history, message)).stream(),
+                                            responses(watchOf(history, message)))
+                                    .anyMatch(each -> revision(each) == number(message, 3)))
             .add(
                     "Wrong prev_kv" + WATCH + "delivered " + EVENT
                             + " with prev_kv (.+); expected (?:no prev_kv|prev_kv (.+))",
-                    (history, said) -> events(asked(history, said)).stream()
-                            .filter(event -> words(event).equals(said.group(2))
-                                    && said.group(3).equals(event.get("previous")))
-                            .anyMatch(event ->
-                                    held(history, event).anyMatch(value -> Objects.equals(value, said.group(4)))));
+                    (history, message) -> events(watchOf(history, message)).stream()
+                            .filter(event -> format(event).equals(message.group(2))
+                                    && message.group(3).equals(event.get("previous")))
+                            .anyMatch(event -> previousValues(history, event)
+                                    .anyMatch(value -> Objects.equals(value, message.group(4)))));
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void sayWhatIsTrue(Bug bug) {
+    void reportsOnlyTrueMessages(Bug bug) {
         int messages = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             History history = WatchSimulationTest.history(seed, bug);
             for (Evidence evidence :
                     new Watch().check(history, Budget.ofDefaults()).evidence()) {
-                CLAIMS.demand(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.contradiction());
                 messages++;
             }
         }
         assertThat(messages).isGreaterThanOrEqualTo(SEEDS);
     }
 
-    private static long number(Matcher said, int group) {
-        return Long.parseLong(said.group(group));
+    private static long number(Matcher message, int group) {
+        return Long.parseLong(message.group(group));
     }
 
     /** Returns the request and responses of the watch whose process is in group 1. */
-    private static Map<?, ?> asked(Facts history, Matcher said) {
-        return watches(history, process -> process == number(said, 1))
+    private static Map<?, ?> watchOf(CallHistory history, Matcher message) {
+        return watches(history, process -> process == number(message, 1))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static Stream<Map<?, ?>> watches(Facts history, Predicate<Integer> process) {
+    private static Stream<Map<?, ?>> watches(CallHistory history, Predicate<Integer> process) {
         return history.calls().stream()
-                .filter(call -> process.test(call.begun().process()))
-                .map(call -> (Map<?, ?>) Objects.requireNonNull(call.ended().value()));
+                .filter(call -> process.test(call.invocation().process()))
+                .map(call ->
+                        (Map<?, ?>) Objects.requireNonNull(call.completion().value()));
     }
 
     private static Stream<Map<?, ?>> responses(Map<?, ?> watch) {
@@ -198,7 +206,7 @@ class ClaimsTest {
         return events;
     }
 
-    private static Stream<Map<?, ?>> everywhere(Facts history) {
+    private static Stream<Map<?, ?>> allEvents(CallHistory history) {
         return watches(history, process -> true).flatMap(watch -> events(watch).stream());
     }
 
@@ -206,20 +214,20 @@ class ClaimsTest {
         return one.get("revision") instanceof Long revision ? revision : 0;
     }
 
-    private static String words(Map<?, ?> event) {
+    private static String format(Map<?, ?> event) {
         String change = event.get("type").equals("delete")
                 ? "DELETE " + event.get("key")
                 : "PUT " + event.get("key") + "=" + event.get("value");
         return change + " at revision " + event.get("revision");
     }
 
-    private static boolean told(Facts history, Matcher said, int event) {
-        return events(asked(history, said)).stream()
-                .anyMatch(each -> words(each).equals(said.group(event)));
+    private static boolean delivered(CallHistory history, Matcher message, int event) {
+        return events(watchOf(history, message)).stream()
+                .anyMatch(each -> format(each).equals(message.group(event)));
     }
 
     /** Returns the index of the progress notification for a revision. */
-    private static int promise(List<Map<?, ?>> responses, long revision) {
+    private static int progressIndex(List<Map<?, ?>> responses, long revision) {
         for (int i = 0; i < responses.size(); i++) {
             if (Boolean.TRUE.equals(responses.get(i).get("progress")) && revision(responses.get(i)) == revision) {
                 return i;
@@ -229,8 +237,8 @@ class ClaimsTest {
     }
 
     /** Returns the key's value before the event, once per watch that delivered the previous change; null if absent. */
-    private static Stream<@Nullable Object> held(Facts history, Map<?, ?> event) {
-        List<Map<?, ?>> before = everywhere(history)
+    private static Stream<@Nullable Object> previousValues(CallHistory history, Map<?, ?> event) {
+        List<Map<?, ?>> before = allEvents(history)
                 .filter(each -> each.get("key").equals(event.get("key")) && revision(each) < revision(event))
                 .sorted(Comparator.comparingLong((Map<?, ?> each) -> revision(each))
                         .reversed())

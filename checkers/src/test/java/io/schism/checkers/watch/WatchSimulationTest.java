@@ -32,24 +32,24 @@ class WatchSimulationTest {
         REORDERS((random, events) -> events.add(0, events.remove(events.size() - 1))),
         INVENTS((random, events) -> events.get(0).put("value", "never written")),
         CREATES((random, events) -> events.get(2).merge("create", true, (was, now) -> !((Boolean) was))),
-        REMEMBERS_WRONGLY((random, events) -> events.get(2).put("previous", "never written")),
+        WRONG_PREV_KV((random, events) -> events.get(2).put("previous", "never written")),
         /** All watches miss one revision. */
         FORGETS((random, events) -> {}),
-        TELLS_OF_OTHER_KEYS((random, events) -> {}),
+        DELIVERS_OTHER_KEYS((random, events) -> {}),
         BEGINS_TOO_EARLY((random, events) -> {}),
         SPLITS_REVISIONS((random, events) -> {}),
-        PROMISES_TOO_MUCH((random, events) -> {});
+        EARLY_PROGRESS_NOTIFICATION((random, events) -> {});
 
-        private final BiConsumer<RandomGenerator, List<Map<String, @Nullable Object>>> breaking;
+        private final BiConsumer<RandomGenerator, List<Map<String, @Nullable Object>>> mutation;
 
-        Bug(BiConsumer<RandomGenerator, List<Map<String, @Nullable Object>>> breaking) {
-            this.breaking = breaking;
+        Bug(BiConsumer<RandomGenerator, List<Map<String, @Nullable Object>>> mutation) {
+            this.mutation = mutation;
         }
     }
 
     @ParameterizedTest
     @EnumSource(Bug.class)
-    void convictsBrokenWatchesOnly(Bug bug) {
+    void reportsInvalidOnlyForBuggyWatches(Bug bug) {
         for (long seed = 0; seed < SEEDS; seed++) {
             CheckResult result = new Watch().check(history(seed, bug), Budget.ofDefaults());
 
@@ -77,12 +77,12 @@ class WatchSimulationTest {
                 }
             }
             Map<String, @Nullable Object> value = new LinkedHashMap<>();
-            value.put("key", broken ? (bug == Bug.TELLS_OF_OTHER_KEYS ? "b" : "") : key);
+            value.put("key", broken ? (bug == Bug.DELIVERS_OTHER_KEYS ? "b" : "") : key);
             value.put("prefix", true);
             value.put("from", broken ? (bug == Bug.BEGINS_TOO_EARLY ? 5L : 2L) : from);
             value.put("previous", true);
             if (broken) {
-                bug.breaking.accept(random, events);
+                bug.mutation.accept(random, events);
             }
             value.put("responses", batches(random, events, broken ? bug : Bug.NONE));
             operations.add(operation(operations.size(), watcher, Operation.Type.INVOKE, null));
@@ -99,28 +99,28 @@ class WatchSimulationTest {
     /** Returns a random change log in which each revision changes one or two keys. */
     private static List<Map<String, @Nullable Object>> log(RandomGenerator random) {
         List<Map<String, @Nullable Object>> log = new ArrayList<>();
-        Map<String, String> held = new HashMap<>();
+        Map<String, String> values = new HashMap<>();
         Map<String, Long> versions = new HashMap<>();
         for (long revision = 2; revision < 40; revision++) {
             int first = random.nextInt(KEYS.length);
             int last = Math.min(KEYS.length - 1, first + random.nextInt(2));
             for (int key = first; key <= last; key++) {
                 String name = KEYS[key];
-                boolean delete = held.containsKey(name) && random.nextInt(4) == 0;
+                boolean delete = values.containsKey(name) && random.nextInt(4) == 0;
                 Map<String, @Nullable Object> event = new LinkedHashMap<>();
                 event.put("type", delete ? "delete" : "put");
                 event.put("key", name);
                 event.put("value", delete ? null : "v" + revision);
                 event.put("revision", revision);
-                event.put("create", !delete && !held.containsKey(name));
-                event.put("previous", held.get(name));
+                event.put("create", !delete && !values.containsKey(name));
+                event.put("previous", values.get(name));
                 log.add(event);
                 if (delete) {
-                    held.remove(name);
+                    values.remove(name);
                     versions.remove(name);
                 } else {
                     event.put("version", versions.merge(name, 1L, Long::sum));
-                    held.put(name, "v" + revision);
+                    values.put(name, "v" + revision);
                 }
             }
         }
@@ -141,7 +141,7 @@ class WatchSimulationTest {
                 batch.clear();
                 if (bug == Bug.NONE && random.nextInt(3) == 0) {
                     responses.add(Map.of("progress", true, "revision", revision));
-                } else if (bug == Bug.PROMISES_TOO_MUCH) {
+                } else if (bug == Bug.EARLY_PROGRESS_NOTIFICATION) {
                     responses.add(Map.of("progress", true, "revision", (Long) revision + 3));
                 }
             }

@@ -74,7 +74,7 @@ class WatchTest {
         return new Watch().check(Lines.history(text), Budget.ofDefaults());
     }
 
-    private static List<String> broken(CheckResult result) {
+    private static List<String> anomalies(CheckResult result) {
         return result.evidence().stream()
                 .map(Evidence::title)
                 .distinct()
@@ -109,83 +109,84 @@ class WatchTest {
             a=1@2 | b=2@3 | a=3@4<9 c=3@4                 ; prev-kv
             a=1@2 | b=2@3 | a=3@4<1 c=3@4<1               ; prev-kv
             """)
-    void judgesAWatchBesideOneThatSawEverything(String responses, String expected) {
+    void checksWatchAgainstCompleteWatch(String responses, String expected) {
         CheckResult result = check(watch(0, "ok", "\"prefix\":true,\"from\":2", "a=1@2 | b=2@3 | a=3@4 c=3@4")
                 + watch(1, "ok", "\"prefix\":true,\"from\":2,\"previous\":true", responses));
 
-        assertThat(broken(result)).isEqualTo(expected == null ? List.of() : List.of(expected.split(" ")));
+        assertThat(anomalies(result)).isEqualTo(expected == null ? List.of() : List.of(expected.split(" ")));
         assertThat(result.verdict()).isEqualTo(expected == null ? Verdict.VALID : Verdict.INVALID);
     }
 
     /** Reproduces etcd-io/etcd#15271: after a partition, a watch delivered events older than its start revision. */
     @Test
-    void convictsAWatchThatTravelsBackInTime() {
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":7", "a=5@5 | a=7@7"))))
+    void reportsEventBeforeStartRevision() {
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":7", "a=5@5 | a=7@7"))))
                 .containsExactly("resumable");
     }
 
     @Test
-    void takesWhatABrokenWatchDeliveredForAFact() {
-        assertThat(broken(check(watch(0, "info", "\"key\":\"a\"", "a=1@5 | a=1@4"))))
+    void checksEventsOfIndeterminateWatch() {
+        assertThat(anomalies(check(watch(0, "info", "\"key\":\"a\"", "a=1@5 | a=1@4"))))
                 .containsExactly("ordered");
     }
 
     @Test
-    void asksForAcknowledgedWritesAndNotForUnknownOnes() {
+    void requiresEventsOnlyForAcknowledgedWrites() {
         String writes =
                 "5 invoke put {\"key\":\"a\",\"value\":\"2\"}\n5 ok put {\"key\":\"a\",\"value\":\"2\",\"revision\":3}\n";
         String watch = watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | a=3@4");
 
-        assertThat(broken(check(watch + writes))).containsExactly("reliable");
-        assertThat(broken(check(watch + writes.replace("ok put", "info put")))).isEmpty();
-        assertThat(broken(check(watch + writes.replace("\"key\":\"a\"", "\"key\":\"b\""))))
+        assertThat(anomalies(check(watch + writes))).containsExactly("reliable");
+        assertThat(anomalies(check(watch + writes.replace("ok put", "info put"))))
+                .isEmpty();
+        assertThat(anomalies(check(watch + writes.replace("\"key\":\"a\"", "\"key\":\"b\""))))
                 .isEmpty();
     }
 
     @Test
-    void takesADeletionForTheSameWithAnEmptyValue() {
-        String told = watch(0, "ok", "\"from\":2", "a=x@2 ~a@3");
-        String empty = told.replace("\"revision\":3", "\"value\":\"\",\"revision\":3");
+    void ignoresEmptyValueOfDeleteEvent() {
+        String original = watch(0, "ok", "\"from\":2", "a=x@2 ~a@3");
+        String empty = original.replace("\"revision\":3", "\"value\":\"\",\"revision\":3");
 
-        assertThat(empty).isNotEqualTo(told);
-        assertThat(check(told + empty.replace("0 ", "1 ")).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(empty).isNotEqualTo(original);
+        assertThat(check(original + empty.replace("0 ", "1 ")).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
-    void knowsWhatAKeyHeldOnlyWhereWatchesTellOfEveryRevisionInBetween() {
+    void checksIsCreateOnlyWhenWatchesCoverAllRevisions() {
         String later = watch(1, "ok", "\"key\":\"a\",\"from\":7", "+a=2@7");
 
         // No watch covers revisions 3 to 6, in which the key may have been deleted.
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2") + later)))
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2") + later)))
                 .isEmpty();
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | !6") + later)))
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | !6") + later)))
                 .containsExactly("is-create");
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | ~a@5 | !6") + later)))
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | ~a@5 | !6") + later)))
                 .isEmpty();
         // A watch of another key does not cover this key.
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2")
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2")
                         + watch(3, "ok", "\"key\":\"b\",\"from\":2", "b=1@3 | !6")
                         + later)))
                 .isEmpty();
     }
 
     @Test
-    void expectsNothingOfARevisionBeforeTheFirstThatAWatchFromNowOnTellsOf() {
-        assertThat(broken(check(watch(0, "ok", "\"prefix\":true,\"from\":2", "a=1@2 | b=2@3 | a=3@4")
+    void ignoresEarlierRevisionsWhenWatchHasNoStartRevision() {
+        assertThat(anomalies(check(watch(0, "ok", "\"prefix\":true,\"from\":2", "a=1@2 | b=2@3 | a=3@4")
                         + watch(1, "ok", "\"prefix\":true", "b=2@3 | a=3@4"))))
                 .isEmpty();
     }
 
     @Test
-    void convictsAnEventThatWasNotAskedFor() {
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\"", "a=1@2 | b=2@3"))))
+    void reportsEventForUnwatchedKey() {
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\"", "a=1@2 | b=2@3"))))
                 .containsExactly("filter");
-        assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"prefix\":true", "a1=1@2 | ab=2@3"))))
+        assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"prefix\":true", "a1=1@2 | ab=2@3"))))
                 .isEmpty();
     }
 
     @Test
-    void isUnknownWhenNoWatchWasToldOfAnything() {
+    void reportsUnknownWhenNoEventWasDelivered() {
         assertThat(check(watch(0, "ok", "\"key\":\"a\"", "")).verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(check("0 invoke watch {}\n0 ok watch 7").verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(check("0 invoke watch {}\n0 fail watch null").verdict()).isEqualTo(Verdict.UNKNOWN);

@@ -8,31 +8,31 @@ import java.util.function.Supplier;
 /** Polls for a condition in tests. */
 public final class Await {
     /** Default timeout, generous enough for an overloaded machine. */
-    private static final Duration DEADLINE = Duration.ofMinutes(3);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
     private Await() {}
 
     /** Waits until the condition holds. Fails the test after three minutes. */
-    public static void until(String what, BooleanSupplier condition) {
-        until(what, DEADLINE, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+    public static void until(String description, BooleanSupplier condition) {
+        until(description, DEFAULT_TIMEOUT, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
     }
 
     /** Polls until the supplier returns a value, and returns that value. Fails the test on timeout. */
-    public static <T> T until(String what, Duration within, Supplier<Optional<T>> question) {
-        long end = System.nanoTime() + within.toNanos();
+    public static <T> T until(String description, Duration timeout, Supplier<Optional<T>> poll) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            Optional<T> answer = question.get();
-            if (answer.isPresent()) {
-                return answer.get();
+            Optional<T> result = poll.get();
+            if (result.isPresent()) {
+                return result.get();
             }
-            if (System.nanoTime() > end) {
-                throw new AssertionError("timed out after " + within.toSeconds() + " s waiting until " + what);
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting until " + description);
             }
             try {
                 Thread.sleep(10);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted while waiting until " + what, e);
+                throw new AssertionError("interrupted while waiting until " + description, e);
             }
         }
     }

@@ -13,16 +13,16 @@ public final class Leftovers {
      * Returns the cgroups whose names start with the prefix. Avoids {@code Files.find}, which fails when a concurrent
      * test removes a cgroup during the walk.
      */
-    public static List<Path> controlGroups(String beginning) {
-        return below(new File("/sys/fs/cgroup"))
-                .filter(group -> group.getName().startsWith(beginning))
+    public static List<Path> controlGroups(String prefix) {
+        return descendants(new File("/sys/fs/cgroup"))
+                .filter(group -> group.getName().startsWith(prefix))
                 .map(File::toPath)
                 .toList();
     }
 
-    private static Stream<File> below(File folder) {
-        return Stream.ofNullable(folder.listFiles(File::isDirectory))
+    private static Stream<File> descendants(File directory) {
+        return Stream.ofNullable(directory.listFiles(File::isDirectory))
                 .flatMap(Stream::of)
-                .flatMap(group -> Stream.concat(Stream.of(group), below(group)));
+                .flatMap(group -> Stream.concat(Stream.of(group), descendants(group)));
     }
 }

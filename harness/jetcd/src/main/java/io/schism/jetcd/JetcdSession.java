@@ -11,13 +11,13 @@ final class JetcdSession implements Session {
     private final Client client;
     private final Transactions transactions;
 
-    JetcdSession(Client client, Duration deadline) {
+    JetcdSession(Client client, Duration timeout) {
         this.client = client;
-        this.transactions = new JetcdTransactions(client.getKVClient(), deadline);
+        this.transactions = new JetcdTransactions(client.getKVClient(), timeout);
     }
 
     @Override
-    public <T> Optional<T> ability(Class<T> type) {
+    public <T> Optional<T> capability(Class<T> type) {
         return type.isInstance(transactions) ? Optional.of(type.cast(transactions)) : Optional.empty();
     }
 

@@ -3,7 +3,7 @@ package io.schism.jetcd;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -15,31 +15,31 @@ import java.util.logging.Logger;
  * retries a call that failed with {@code UNAVAILABLE} up to twice (after 500 ms, then 1 s), even though the first
  * attempt may have been applied. Loaded by reflection. Thread-safe.
  */
-public final class JetcdStores implements Stores {
+public final class JetcdStores implements SessionFactory {
     /**
      * The gRPC logger that prints harmless stack traces for calls on a closing channel. Held in a field because an
      * unreferenced logger is garbage collected and loses its level.
      */
-    private static final Logger CLOSING = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+    private static final Logger CHANNEL_LOGGER = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {
-        CLOSING.setLevel(Level.OFF);
+        CHANNEL_LOGGER.setLevel(Level.OFF);
     }
 
     private final List<String> endpoints;
-    private final Duration deadline;
+    private final Duration timeout;
     private final boolean retries;
 
     /**
      * Creates a session factory for a cluster.
      *
      * @param endpoints {@code http://host:port} of every member
-     * @param deadline the request timeout; jetcd has none of its own
+     * @param timeout the request timeout; jetcd has none of its own
      * @param retries true to retry as the release does; false to attempt each call once, for the control run
      */
-    public JetcdStores(List<String> endpoints, Duration deadline, boolean retries) {
+    public JetcdStores(List<String> endpoints, Duration timeout, boolean retries) {
         this.endpoints = List.copyOf(endpoints);
-        this.deadline = Objects.requireNonNull(deadline, "deadline");
+        this.timeout = Objects.requireNonNull(timeout, "timeout");
         this.retries = retries;
     }
 
@@ -55,6 +55,6 @@ public final class JetcdStores implements Stores {
         if (!retries) {
             builder.retryMaxAttempts(0);
         }
-        return new JetcdSession(builder.build(), deadline);
+        return new JetcdSession(builder.build(), timeout);
     }
 }

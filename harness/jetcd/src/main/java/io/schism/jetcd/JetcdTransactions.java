@@ -16,16 +16,16 @@ import io.etcd.jetcd.options.PutOption;
 import io.grpc.Status;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Written;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import io.schism.workloads.client.Transactions;
@@ -43,49 +43,51 @@ import java.util.concurrent.TimeoutException;
  * if the last attempt was rejected, an earlier one may have been applied.
  */
 final class JetcdTransactions implements Transactions {
-    private static final PutOption WITH_PREVIOUS =
+    private static final PutOption WITH_PREV_KV =
             PutOption.builder().withPrevKV().build();
 
     private final KV client;
-    private final Duration deadline;
+    private final Duration timeout;
 
-    JetcdTransactions(KV client, Duration deadline) {
+    JetcdTransactions(KV client, Duration timeout) {
         this.client = client;
-        this.deadline = deadline;
+        this.timeout = timeout;
     }
 
     @Override
-    public boolean appends() {
+    public boolean supportsAppend() {
         return false;
     }
 
     @Override
-    public Decided run(Txn transaction) {
-        TxnResponse response = answered(transaction);
-        long position = response.getHeader().getRevision();
+    public TxnResult run(Txn transaction) {
+        TxnResponse response = commit(transaction);
+        long revision = response.getHeader().getRevision();
         Iterator<GetResponse> gets = response.getGetResponses().iterator();
         Iterator<PutResponse> puts = response.getPutResponses().iterator();
         Iterator<DeleteResponse> deletes = response.getDeleteResponses().iterator();
-        List<StoreAnswer> answers = new ArrayList<>();
+        List<StoreResponse> responses = new ArrayList<>();
         for (StoreRequest step : response.isSucceeded() ? transaction.then() : transaction.otherwise()) {
             if (step instanceof Get) {
-                GetResponse found = gets.next();
-                answers.add(new Found(
-                        position,
-                        found.getCount(),
-                        found.isMore(),
-                        found.getKvs().stream().map(JetcdTransactions::entry).toList()));
+                GetResponse getResponse = gets.next();
+                responses.add(new GetResult(
+                        revision,
+                        getResponse.getCount(),
+                        getResponse.isMore(),
+                        getResponse.getKvs().stream()
+                                .map(JetcdTransactions::entry)
+                                .toList()));
             } else if (step instanceof Put) {
-                PutResponse written = puts.next();
-                answers.add(new Written(position, written.hasPrevKv() ? entry(written.getPrevKv()) : null));
+                PutResponse putResponse = puts.next();
+                responses.add(new PutResult(revision, putResponse.hasPrevKv() ? entry(putResponse.getPrevKv()) : null));
             } else {
-                answers.add(new Deleted(position, deletes.next().getDeleted(), List.of()));
+                responses.add(new DeleteResult(revision, deletes.next().getDeleted(), List.of()));
             }
         }
-        return new Decided(position, response.isSucceeded(), answers);
+        return new TxnResult(revision, response.isSucceeded(), responses);
     }
 
-    private TxnResponse answered(Txn transaction) {
+    private TxnResponse commit(Txn transaction) {
         try {
             return client.txn()
                     .If(transaction.comparisons().stream()
@@ -94,9 +96,9 @@ final class JetcdTransactions implements Transactions {
                     .Then(operations(transaction.then()))
                     .Else(operations(transaction.otherwise()))
                     .commit()
-                    .get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new StoreException(Kind.TIMEOUT, "no response within " + deadline.toMillis() + " ms", e);
+            throw new StoreException(Kind.TIMEOUT, "no response within " + timeout.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(Kind.OTHER, "interrupted while waiting for the response", e);
@@ -116,7 +118,7 @@ final class JetcdTransactions implements Transactions {
             return Op.get(bytes(get.keys().first()), GetOption.DEFAULT);
         }
         if (step instanceof Put put && put.lease() == 0) {
-            return Op.put(bytes(put.key()), bytes(put.value()), put.previous() ? WITH_PREVIOUS : PutOption.DEFAULT);
+            return Op.put(bytes(put.key()), bytes(put.value()), put.previous() ? WITH_PREV_KV : PutOption.DEFAULT);
         }
         if (step instanceof Delete delete
                 && delete.equals(new Delete(delete.keys().first()))) {

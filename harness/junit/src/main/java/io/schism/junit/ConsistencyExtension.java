@@ -28,25 +28,26 @@ final class ConsistencyExtension implements InvocationInterceptor {
     public void interceptTestMethod(
             Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
-        ConsistencyTest asked = AnnotationSupport.findAnnotation(method.getExecutable(), ConsistencyTest.class)
+        ConsistencyTest annotation = AnnotationSupport.findAnnotation(method.getExecutable(), ConsistencyTest.class)
                 .or(() -> AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ConsistencyTest.class))
                 .orElseThrow();
-        Field field = field(context.getRequiredTestClass());
-        Cluster cluster = (Cluster) field.get(method.getTarget().orElse(null));
+        Field clusterField = clusterField(context.getRequiredTestClass());
+        Cluster cluster = (Cluster) clusterField.get(method.getTarget().orElse(null));
         if (cluster == null) {
-            throw new ExtensionConfigurationException(field + " is null; assign the cluster before the test starts");
+            throw new ExtensionConfigurationException(
+                    clusterField + " is null; assign the cluster before the test starts");
         }
-        Optional<String> missing = cluster.missing();
-        if (missing.isPresent()) {
-            throw new TestAbortedException("skipped: " + missing.get());
+        Optional<String> skipReason = cluster.missing();
+        if (skipReason.isPresent()) {
+            throw new TestAbortedException("skipped: " + skipReason.get());
         }
-        ClusterTest test = test(asked, cluster);
-        if (Modifier.isStatic(field.getModifiers())) {
-            share(cluster, context.getParent().orElse(context));
+        ClusterTest test = test(annotation, cluster);
+        if (Modifier.isStatic(clusterField.getModifiers())) {
+            startShared(cluster, context.getParent().orElse(context));
             test.running();
         }
         RunOutcome outcome = test.run();
-        if (outcome.result().verdict() == Verdict.UNKNOWN && asked.skipUnknown()) {
+        if (outcome.result().verdict() == Verdict.UNKNOWN && annotation.skipUnknown()) {
             throw new TestAbortedException(ClusterTest.explanation(outcome));
         }
         if (outcome.result().verdict() != Verdict.VALID) {
@@ -55,31 +56,33 @@ final class ConsistencyExtension implements InvocationInterceptor {
         invocation.proceed();
     }
 
-    private static ClusterTest test(ConsistencyTest asked, Cluster cluster) {
+    private static ClusterTest test(ConsistencyTest annotation, Cluster cluster) {
         ClusterTest test = ClusterTest.of(cluster)
-                .faults(asked.faults())
-                .rate(asked.rate())
-                .timeLimit(Durations.parse(asked.timeLimit())
-                        .orElseThrow(() -> new ExtensionConfigurationException(
-                                "timeLimit (" + asked.timeLimit() + ") is not a duration; use " + Durations.EXAMPLES)));
-        for (String setting : asked.set()) {
-            String[] sides = setting.split("=", 2);
-            if (sides.length < 2) {
+                .faults(annotation.faults())
+                .rate(annotation.rate())
+                .timeLimit(Durations.parse(annotation.timeLimit())
+                        .orElseThrow(() -> new ExtensionConfigurationException("timeLimit (" + annotation.timeLimit()
+                                + ") is not a duration; use " + Durations.EXAMPLES)));
+        for (String setting : annotation.set()) {
+            String[] nameAndValue = setting.split("=", 2);
+            if (nameAndValue.length < 2) {
                 throw new ExtensionConfigurationException("set (" + setting + ") has no value; use NAME=VALUE");
             }
-            test.set(sides[0], sides[1]);
+            test.set(nameAndValue[0], nameAndValue[1]);
         }
-        if (asked.specification() == Void.class) {
-            test.workload(asked.workload());
+        if (annotation.specification() == Void.class) {
+            test.workload(annotation.workload());
         } else {
-            test.specification(asked.specification());
+            test.specification(annotation.specification());
         }
-        return asked.seed() == 0 ? test : test.seed(asked.seed());
+        return annotation.seed() == 0 ? test : test.seed(annotation.seed());
     }
 
-    private static Field field(Class<?> testClass) {
+    private static Field clusterField(Class<?> testClass) {
         List<Field> fields = ReflectionSupport.findFields(
-                testClass, field -> Cluster.class.isAssignableFrom(field.getType()), HierarchyTraversalMode.BOTTOM_UP);
+                testClass,
+                clusterField -> Cluster.class.isAssignableFrom(clusterField.getType()),
+                HierarchyTraversalMode.BOTTOM_UP);
         if (fields.size() != 1) {
             throw new ExtensionConfigurationException(testClass.getSimpleName() + " has " + fields.size()
                     + " fields of type Cluster; a consistency test needs exactly one");
@@ -89,13 +92,15 @@ final class ConsistencyExtension implements InvocationInterceptor {
     }
 
     /** Starts the shared cluster on the first test of the class. JUnit stops it after the last test. */
-    private static void share(Cluster cluster, ExtensionContext ofClass) {
-        ofClass.getStore(NAMESPACE).computeIfAbsent(ofClass.getRequiredTestClass(), key -> new Shared(cluster));
+    private static void startShared(Cluster cluster, ExtensionContext classContext) {
+        classContext
+                .getStore(NAMESPACE)
+                .computeIfAbsent(classContext.getRequiredTestClass(), key -> new SharedCluster(cluster));
     }
 
     /** Starts a cluster on construction and stops it on close. */
-    private record Shared(Cluster cluster) implements AutoCloseable {
-        private Shared {
+    private record SharedCluster(Cluster cluster) implements AutoCloseable {
+        private SharedCluster {
             try {
                 cluster.start();
             } catch (Exception e) {

@@ -24,8 +24,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 @Timeout(120)
 class ConsistencyExtensionTest {
     @Test
-    void theMessageOfAFailureIsTheCounterexample() {
-        TestExecutionSummary summary = execute(Forgetful.class);
+    void reportsCounterexampleInFailureMessage() {
+        TestExecutionSummary summary = execute(LosingWrites.class);
 
         assertThat(summary.getTestsFailedCount()).isEqualTo(1);
         assertThat(summary.getFailures().get(0).getException())
@@ -37,7 +37,7 @@ class ConsistencyExtensionTest {
     }
 
     @Test
-    void aStaticClusterIsStartedOnceForTheClass() {
+    void startsStaticClusterOncePerClass() {
         TestExecutionSummary summary = execute(Shared.class);
 
         assertThat(summary.getTestsSucceededCount())
@@ -48,12 +48,12 @@ class ConsistencyExtensionTest {
     }
 
     @Test
-    void whatTheMachineLacksSkipsTheTest() {
-        assertThat(execute(Impossible.class).getTestsAbortedCount()).isEqualTo(1);
+    void skipsTestWhenPrerequisiteIsMissing() {
+        assertThat(execute(MissingPrerequisite.class).getTestsAbortedCount()).isEqualTo(1);
     }
 
     @Test
-    void aSettingReachesTheCommandOfANode() {
+    void passesSettingsToNodeCommand() {
         assertThat(execute(WithSetting.class).getFailures().get(0).getException())
                 .hasMessageContaining("colour=red");
     }
@@ -89,7 +89,7 @@ class ConsistencyExtensionTest {
         return listener.getSummary();
     }
 
-    static class Forgetful {
+    static class LosingWrites {
         final Cluster cluster = new Memory(true);
 
         @ConsistencyTest(timeLimit = "2s", seed = 7)
@@ -107,7 +107,7 @@ class ConsistencyExtensionTest {
         void again() {}
     }
 
-    static class Impossible {
+    static class MissingPrerequisite {
         final Cluster cluster = new Memory(false) {
             @Override
             public Optional<String> missing() {
@@ -121,14 +121,14 @@ class ConsistencyExtensionTest {
 
     /** A single node with in-memory registers and an optional seeded bug that drops every third write. */
     static class Memory implements Cluster {
-        private final boolean forgetful;
+        private final boolean losesWrites;
         private final Map<String, Long> values = new ConcurrentHashMap<>();
         private final AtomicInteger writes = new AtomicInteger();
         private final AtomicInteger started = new AtomicInteger();
         private final AtomicInteger stopped = new AtomicInteger();
 
-        Memory(boolean forgetful) {
-            this.forgetful = forgetful;
+        Memory(boolean losesWrites) {
+            this.losesWrites = losesWrites;
         }
 
         AtomicInteger started() {
@@ -156,7 +156,7 @@ class ConsistencyExtensionTest {
                 return switch (operation) {
                     case "read" -> values.get(key);
                     case "write" ->
-                        !forgetful || writes.incrementAndGet() % 3 != 0
+                        !losesWrites || writes.incrementAndGet() % 3 != 0
                                 ? values.put(key, (Long) arguments.get(1))
                                 : null;
                     case "cas" -> values.replace(key, (Long) arguments.get(1), (Long) arguments.get(2));

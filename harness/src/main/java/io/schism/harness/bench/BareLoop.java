@@ -58,7 +58,7 @@ final class BareLoop implements SystemBenchmark.Driver {
         for (long start = System.nanoTime(); start < end; start = System.nanoTime()) {
             try {
                 caller.call(random);
-                tally.answered(System.nanoTime() - start);
+                tally.responded(System.nanoTime() - start);
             } catch (StoreException e) {
                 tally.failed();
             }
@@ -93,7 +93,7 @@ final class BareLoop implements SystemBenchmark.Driver {
 
         PutCaller(Session session) {
             this.session = session;
-            this.store = session.ability(KeyValue.class).orElseThrow();
+            this.store = session.capability(KeyValue.class).orElseThrow();
         }
 
         @Override
@@ -114,7 +114,7 @@ final class BareLoop implements SystemBenchmark.Driver {
         private final Client client;
         private final int process;
         private final Long key;
-        private final boolean alone;
+        private final boolean singleProcess;
         private final boolean reader;
 
         RegisterCaller(Client client, int process, WorkloadOptions options) {
@@ -122,17 +122,17 @@ final class BareLoop implements SystemBenchmark.Driver {
             this.client = client;
             this.process = process;
             this.key = (long) (process / group);
-            this.alone = group == 1;
+            this.singleProcess = group == 1;
             this.reader = process % group < (group + 1) / 2;
         }
 
         @Override
         public void call(SplittableRandom random) {
-            boolean read = alone ? random.nextBoolean() : reader;
-            var unused = client.invoke(read ? operation("read", null) : change(random));
+            boolean read = singleProcess ? random.nextBoolean() : reader;
+            var unused = client.invoke(read ? operation("read", null) : randomUpdate(random));
         }
 
-        private Operation change(SplittableRandom random) {
+        private Operation randomUpdate(SplittableRandom random) {
             Long value = (long) random.nextInt(VALUES);
             return random.nextInt(3) == 0
                     ? operation("write", value)

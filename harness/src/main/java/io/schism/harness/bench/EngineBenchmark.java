@@ -15,7 +15,7 @@ import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.io.IOException;
@@ -56,16 +56,16 @@ public final class EngineBenchmark {
     public static Row run(int concurrency, Duration duration, Path directory) throws IOException {
         Path file = Files.createTempFile(directory, "engine-benchmark", ".jsonl");
         try {
-            return measured(concurrency, duration, file);
+            return measure(concurrency, duration, file);
         } finally {
             Files.delete(file);
         }
     }
 
-    private static Row measured(int concurrency, Duration duration, Path file) throws IOException {
+    private static Row measure(int concurrency, Duration duration, Path file) throws IOException {
         Workload workload = new IdleWorkload();
         int nodes = SystemBenchmark.nodesFor(concurrency, NODES);
-        Stores stores = new NoStores(nodes);
+        SessionFactory stores = new NoStores(nodes);
         WorkloadOptions options = WorkloadOptions.builder()
                 .concurrency(concurrency)
                 .nodes(nodes)
@@ -93,10 +93,10 @@ public final class EngineBenchmark {
 
     private static Histogram latencies(History history) {
         Histogram latencies = new Histogram(3);
-        for (int position = 0; position < history.size(); position++) {
-            Operation operation = history.get(position);
-            if (operation.type() == Operation.Type.INVOKE && history.pairOf(position) != History.NONE) {
-                latencies.recordValue(history.get(history.pairOf(position)).time() - operation.time());
+        for (int index = 0; index < history.size(); index++) {
+            Operation operation = history.get(index);
+            if (operation.type() == Operation.Type.INVOKE && history.pairOf(index) != History.NONE) {
+                latencies.recordValue(history.get(history.pairOf(index)).time() - operation.time());
             }
         }
         return latencies;
@@ -115,7 +115,7 @@ public final class EngineBenchmark {
         }
 
         @Override
-        public Client open(Stores stores, int node) {
+        public Client open(SessionFactory stores, int node) {
             return new Client() {
                 @Override
                 public Outcome invoke(Operation invocation) {
@@ -135,7 +135,7 @@ public final class EngineBenchmark {
         }
     }
 
-    private record NoStores(int nodes) implements Stores {
+    private record NoStores(int nodes) implements SessionFactory {
         @Override
         public Session open(int node) {
             throw new UnsupportedOperationException("the idle client needs no session");

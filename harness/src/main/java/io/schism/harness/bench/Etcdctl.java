@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 public final class Etcdctl {
     private static final Pattern THROUGHPUT = Pattern.compile("Throughput (?:is|too low:) (\\d+) writes/s");
-    private static final long LONGEST_SECONDS = 180;
+    private static final long TIMEOUT_SECONDS = 180;
 
     private Etcdctl() {}
 
@@ -56,7 +56,7 @@ public final class Etcdctl {
             return OptionalLong.empty();
         }
         try {
-            process.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS);
+            process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

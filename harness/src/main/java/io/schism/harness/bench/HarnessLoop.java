@@ -12,7 +12,7 @@ import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.system.TestedSystem;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generators;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,12 +27,12 @@ final class HarnessLoop implements SystemBenchmark.Driver {
     private final Engine engine;
     private final ReplicaWatch watch;
     private final RoleWatch roles;
-    private int counted;
+    private int nextIndex;
 
     HarnessLoop(
             TestedSystem system,
             Environment environment,
-            Stores stores,
+            SessionFactory stores,
             Workload workload,
             WorkloadOptions options,
             Path directory)
@@ -51,24 +51,24 @@ final class HarnessLoop implements SystemBenchmark.Driver {
         engine.run(Generators.timeLimit(time, workload.generator(options)));
         tally.stop();
         History history = recorder.history();
-        for (int position = counted; position < history.size(); position++) {
-            Operation operation = history.get(position);
+        for (int index = nextIndex; index < history.size(); index++) {
+            Operation operation = history.get(index);
             if (operation.type() != Operation.Type.INVOKE) {
-                count(history, position, tally);
+                count(history, index, tally);
             }
         }
-        counted = history.size();
+        nextIndex = history.size();
         tally.end();
     }
 
     /** Counts a completion. A compare-and-set whose precondition failed counts as a response, not as an error. */
-    private static void count(History history, int position, Tally tally) {
-        Operation completion = history.get(position);
-        boolean answered = completion.type() == Operation.Type.OK
+    private static void count(History history, int index, Tally tally) {
+        Operation completion = history.get(index);
+        boolean responded = completion.type() == Operation.Type.OK
                 || (completion.type() == Operation.Type.FAIL && completion.f().equals("cas"));
-        if (answered) {
-            tally.answered(
-                    completion.time() - history.get(history.pairOf(position)).time());
+        if (responded) {
+            tally.responded(
+                    completion.time() - history.get(history.pairOf(index)).time());
         } else {
             tally.failed();
         }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  */
 public record RelativeSpeed(double lower, double median, double upper) {
     /** The z-score of a two-sided 95% confidence interval. */
-    private static final double NORMAL = 1.96;
+    private static final double Z_95 = 1.96;
 
     static RelativeSpeed of(List<Double> one, List<Double> other) {
         double[] ratios = IntStream.range(0, one.size())
@@ -24,7 +24,7 @@ public record RelativeSpeed(double lower, double median, double upper) {
         int last = ratios.length - 1;
         // The number of ratios below the true median is binomial; this uses the normal approximation. For small samples
         // the bounds are the minimum and maximum.
-        int outside = (int) Math.max(0, Math.floor(ratios.length / 2.0 - NORMAL * Math.sqrt(ratios.length) / 2));
+        int outside = (int) Math.max(0, Math.floor(ratios.length / 2.0 - Z_95 * Math.sqrt(ratios.length) / 2));
         return new RelativeSpeed(ratios[outside], ratios[ratios.length / 2], ratios[last - outside]);
     }
 }

@@ -1,16 +1,16 @@
 package io.schism.harness.bench;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
-import io.schism.harness.system.PinnedStores;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
 import io.schism.harness.system.TestedSystem;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.catalog.Workloads;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,8 +23,8 @@ import java.util.List;
  * load affects them equally. Peer links are always proxied. Not thread-safe.
  */
 public final class SystemBenchmark implements AutoCloseable {
-    private static final Duration DEADLINE = Duration.ofSeconds(5);
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private final TestedSystem system;
     private final Environment environment;
@@ -47,7 +47,7 @@ public final class SystemBenchmark implements AutoCloseable {
         SystemBenchmark benchmark = new SystemBenchmark(system, environment, directory);
         try {
             environment.start(system);
-            Readiness.await(environment, system, START);
+            Readiness.await(environment, system, STARTUP_TIMEOUT);
             return benchmark;
         } catch (RuntimeException e) {
             benchmark.close();
@@ -57,7 +57,7 @@ public final class SystemBenchmark implements AutoCloseable {
 
     /** Returns the nodes' direct addresses, which bypass the proxies. */
     public List<InetSocketAddress> addresses() {
-        return environment.sites().stream().map(SystemBenchmark::straight).toList();
+        return environment.nodeConfigs().stream().map(SystemBenchmark::straight).toList();
     }
 
     /**
@@ -75,12 +75,13 @@ public final class SystemBenchmark implements AutoCloseable {
                 .timeLimit(slice)
                 .seed(1)
                 .build();
-        Stores proxied = system.stores(environment, DEADLINE);
-        Stores straight = new PinnedStores<>(addresses(), address -> system.session(address, DEADLINE));
+        SessionFactory proxied = system.sessionFactory(environment, CALL_TIMEOUT);
+        SessionFactory straight =
+                new PinnedSessionFactory<>(addresses(), address -> system.session(address, CALL_TIMEOUT));
         try (Driver harness = new HarnessLoop(system, environment, proxied, register, options, directory);
                 Driver bare = bare(proxied, options);
-                Driver past = bare(straight, options)) {
-            List<Driver> drivers = List.of(harness, bare, past);
+                Driver direct = bare(straight, options)) {
+            List<Driver> drivers = List.of(harness, bare, direct);
             drivers.forEach(driver -> driver.slice(warmUp, new Tally()));
             List<Tally> tallies = List.of(new Tally(), new Tally(), new Tally());
             for (int round = 0; round < slices; round++) {
@@ -107,8 +108,8 @@ public final class SystemBenchmark implements AutoCloseable {
         List<InetSocketAddress> addresses = addresses();
         try (Driver puts = new BareLoop(
                 processes,
-                process ->
-                        new BareLoop.PutCaller(system.session(addresses.get(process % addresses.size()), DEADLINE)))) {
+                process -> new BareLoop.PutCaller(
+                        system.session(addresses.get(process % addresses.size()), CALL_TIMEOUT)))) {
             puts.slice(warmUp, new Tally());
             Tally tally = new Tally();
             puts.slice(time, tally);
@@ -116,7 +117,7 @@ public final class SystemBenchmark implements AutoCloseable {
         }
     }
 
-    private Driver bare(Stores stores, WorkloadOptions options) {
+    private Driver bare(SessionFactory stores, WorkloadOptions options) {
         return new BareLoop(
                 options.concurrency(),
                 process -> new BareLoop.RegisterCaller(
@@ -124,15 +125,15 @@ public final class SystemBenchmark implements AutoCloseable {
     }
 
     /** Returns the largest node count for which the processes divide evenly among keys. */
-    static int nodesFor(int processes, int most) {
-        int nodes = most;
+    static int nodesFor(int processes, int maxNodes) {
+        int nodes = maxNodes;
         while (processes > 2 * nodes && processes % (2 * nodes) != 0) {
             nodes--;
         }
         return nodes;
     }
 
-    private static InetSocketAddress straight(Site site) {
+    private static InetSocketAddress straight(NodeConfig site) {
         return new InetSocketAddress(site.listenHost(), site.clientPort());
     }
 

@@ -10,26 +10,26 @@ import org.HdrHistogram.ConcurrentHistogram;
 /** Accumulates one driver's metrics. Any thread may count calls; a single thread controls the slices. */
 final class Tally {
     private final ConcurrentHistogram latencies = new ConcurrentHistogram(3);
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder responded = new LongAdder();
     private final LongAdder errors = new LongAdder();
     private final List<Double> throughputs = new ArrayList<>();
     private long nanos;
-    private long took;
-    private long processorNanos;
-    private long sliceBegan;
-    private long processorBegan;
+    private long sliceNanos;
+    private long cpuNanos;
+    private long sliceStart;
+    private long cpuStart;
 
     /** Starts a slice. */
     void begin() {
-        answered.reset();
-        processorBegan = processorTime();
-        sliceBegan = System.nanoTime();
+        responded.reset();
+        cpuStart = cpuTime();
+        sliceStart = System.nanoTime();
     }
 
     /** Records a response and its latency in nanoseconds. */
-    void answered(long latency) {
+    void responded(long latency) {
         latencies.recordValue(latency);
-        answered.increment();
+        responded.increment();
     }
 
     /** Records a failed call. */
@@ -39,14 +39,14 @@ final class Tally {
 
     /** Stops the slice's timer. Calls may still be counted until {@link #end}. */
     void stop() {
-        took = System.nanoTime() - sliceBegan;
-        processorNanos += processorTime() - processorBegan;
-        nanos += took;
+        sliceNanos = System.nanoTime() - sliceStart;
+        cpuNanos += cpuTime() - cpuStart;
+        nanos += sliceNanos;
     }
 
     /** Records the slice's throughput once all its calls are counted. */
     void end() {
-        throughputs.add(answered.sum() * 1e9 / took);
+        throughputs.add(responded.sum() * 1e9 / sliceNanos);
     }
 
     /** Returns the completed calls per second of each slice. */
@@ -55,18 +55,18 @@ final class Tally {
     }
 
     SystemBenchmark.Sample sample() {
-        long all = latencies.getTotalCount();
+        long count = latencies.getTotalCount();
         return new SystemBenchmark.Sample(
-                all,
+                count,
                 errors.sum(),
-                all * 1e9 / nanos,
+                count * 1e9 / nanos,
                 latencies.getValueAtPercentile(50) / 1e3,
                 latencies.getValueAtPercentile(99) / 1e3,
-                processorNanos / 1e3 / Math.max(1, all));
+                cpuNanos / 1e3 / Math.max(1, count));
     }
 
     /** Returns the CPU time of this JVM, which runs the driver and the proxies but not the nodes. */
-    private static long processorTime() {
+    private static long cpuTime() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 }

@@ -17,12 +17,12 @@ public final class BugPlans {
     /**
      * Returns the lines of a built-in plan, in the format of {@code faults.jsonl}.
      *
-     * @param given the value of {@code --plan}
+     * @param planOption the value of {@code --plan}
      * @return empty if the value names a file
      * @throws IllegalArgumentException if there is no such built-in plan
      */
-    public static Optional<List<String>> lines(String given) {
-        String plan = Aliases.plan(given);
+    public static Optional<List<String>> lines(String planOption) {
+        String plan = Aliases.plan(planOption);
         if (!plan.startsWith(PREFIX)) {
             return Optional.empty();
         }

@@ -1,6 +1,6 @@
 package io.schism.harness.bugs;
 
-import io.schism.results.figures.Proportion;
+import io.schism.results.metrics.Proportion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param software the software and its version
  * @param etcd the affected etcd versions, one of which must be on the PATH; empty if there is no such requirement
  * @param fault a short description of the triggering fault
- * @param promise the violated guarantee
+ * @param guarantee the violated guarantee
  * @param explanation the mechanism of the bug
  * @param upstream the upstream reports, as {@code etcd-io/etcd#15271} or URLs; empty if unreported
  * @param expected the expected outcome of the reproduction
@@ -28,7 +28,7 @@ public record KnownBug(
         String software,
         List<String> etcd,
         String fault,
-        String promise,
+        String guarantee,
         String explanation,
         List<String> upstream,
         Expected expected,
@@ -54,15 +54,15 @@ public record KnownBug(
         /** The bug is suspected but has never been reproduced. Either outcome is accepted. */
         SUSPECTED("either");
 
-        private final String word;
+        private final String label;
 
-        Expected(String word) {
-            this.word = word;
+        Expected(String label) {
+            this.label = label;
         }
 
         /** Returns the label shown in listings. */
-        public String word() {
-            return word;
+        public String label() {
+            return label;
         }
     }
 
@@ -70,27 +70,27 @@ public record KnownBug(
      * A measured reproduction rate. {@code ./schism bugs NAME --repeat N} repeats the measurement.
      *
      * @param runs the number of runs, with seeds starting at 1
-     * @param convictions the number of invalid runs
+     * @param reproductions the number of invalid runs
      * @param seconds the median time from cluster start to an invalid verdict; 0 if no run was invalid
      */
-    public record Measured(int runs, int convictions, int seconds) {
+    public record Measured(int runs, int reproductions, int seconds) {
         public Measured {
-            if (runs < 1 || convictions < 0 || convictions > runs || (convictions == 0) != (seconds == 0)) {
-                throw new IllegalArgumentException("inconsistent measurement: " + convictions + " of " + runs
+            if (runs < 1 || reproductions < 0 || reproductions > runs || (reproductions == 0) != (seconds == 0)) {
+                throw new IllegalArgumentException("inconsistent measurement: " + reproductions + " of " + runs
                         + " runs invalid, median " + seconds + " s");
             }
         }
 
         /** Describes the counts and the median time. */
-        public String words() {
-            return convictions + " of " + runs + " runs invalid" + (convictions == 0 ? "" : ", " + seconds + " s");
+        public String describe() {
+            return reproductions + " of " + runs + " runs invalid" + (reproductions == 0 ? "" : ", " + seconds + " s");
         }
 
         /**
          * Returns the 95% confidence interval of the rate. Valid only if the series did not stop at the first failure.
          */
         public String bounds() {
-            return new Proportion(convictions, runs).bounds();
+            return new Proportion(reproductions, runs).bounds();
         }
     }
 
@@ -100,31 +100,31 @@ public record KnownBug(
     }
 
     /** Returns a copy that uses another workload at its default rate and concurrency. Keeps {@code measured}. */
-    public KnownBug triedBy(String other) {
+    public KnownBug withWorkload(String workloadName) {
         return new KnownBug(
                 name,
                 software,
                 etcd,
                 fault,
-                promise,
+                guarantee,
                 explanation,
                 upstream,
                 expected,
                 attempts,
-                triedBy(other, reproduction),
-                triedBy(other, control),
+                withWorkload(workloadName, reproduction),
+                withWorkload(workloadName, control),
                 measured,
                 signature);
     }
 
-    private static List<String> triedBy(String other, List<String> arguments) {
+    private static List<String> withWorkload(String workloadName, List<String> arguments) {
         List<String> result = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i += 2) {
             if (!List.of("--workload", "--rate", "--concurrency").contains(arguments.get(i))) {
                 result.addAll(arguments.subList(i, i + 2));
             }
         }
-        result.addAll(List.of("--workload", other));
+        result.addAll(List.of("--workload", workloadName));
         return result;
     }
 
@@ -135,18 +135,20 @@ public record KnownBug(
 
     /** Returns the directory of the example that provides the system; empty for built-in systems. */
     public Optional<String> example() {
-        return Optional.ofNullable(BugLedger.EXAMPLES.get(system()));
+        return Optional.ofNullable(KnownBugs.EXAMPLES.get(system()));
     }
 
     /** Returns the command line for a run with these arguments. */
     public String command(List<String> arguments) {
         return "./schism "
-                + example().map(folder -> "--plugin " + folder + "/target ").orElse("") + "test "
+                + example()
+                        .map(directory -> "--plugin " + directory + "/target ")
+                        .orElse("") + "test "
                 + String.join(" ", arguments);
     }
 
     /** Describes the software required to reproduce the bug. */
-    public String needs() {
+    public String requirements() {
         if (example().isPresent()) {
             return "an example plugin: build it as described in %s/README.md, then run ./schism --plugin %s/target bugs %s"
                     .formatted(example().get(), example().get(), name);
@@ -154,24 +156,24 @@ public record KnownBug(
         if (!system().equals("etcd")) {
             return "Apache Ratis, bundled with Schism";
         }
-        Optional<String> program = argument(reproduction, "--binary");
-        return program.map(version -> "etcd " + version)
+        Optional<String> binary = argument(reproduction, "--binary");
+        return binary.map(version -> "etcd " + version)
                         .orElse(etcd.isEmpty() ? "any etcd" : "etcd " + String.join(" or ", etcd))
                 + argument(control, "--binary")
-                        .filter(version -> !program.equals(Optional.of(version)))
+                        .filter(version -> !binary.equals(Optional.of(version)))
                         .map(version -> ", and etcd " + version + " for the control run")
                         .orElse("");
     }
 
     private static Optional<String> argument(List<String> arguments, String option) {
-        int at = arguments.indexOf(option);
-        return at < 0 ? Optional.empty() : Optional.of(arguments.get(at + 1));
+        int index = arguments.indexOf(option);
+        return index < 0 ? Optional.empty() : Optional.of(arguments.get(index + 1));
     }
 
     /** Describes a workaround, derived from the options in which the control run differs. */
-    String mend() {
-        String more = difference(control, reproduction);
-        return more.isEmpty() ? "leave out " + difference(reproduction, control) : "run with " + more;
+    String workaround() {
+        String addedOptions = difference(control, reproduction);
+        return addedOptions.isEmpty() ? "leave out " + difference(reproduction, control) : "run with " + addedOptions;
     }
 
     /** Returns the options and values that are in {@code some} but not in {@code others}. */
@@ -194,15 +196,15 @@ public record KnownBug(
     /** Builds an entry. Finish with {@link #reproduced} or {@link #suspected}. */
     static final class Builder {
         /** The accepted probability that all attempts miss the bug by chance. */
-        private static final double TOLERATED = 0.01;
+        private static final double MISS_PROBABILITY = 0.01;
 
-        private static final int MOST_ATTEMPTS = 10;
+        private static final int MAX_ATTEMPTS = 10;
 
         private final String name;
         private final String software;
         private final String fault;
         private List<String> etcd = List.of();
-        private String promise = "";
+        private String guarantee = "";
         private String explanation = "";
         private List<String> upstream = List.of();
         private List<String> reproduction = List.of();
@@ -216,13 +218,13 @@ public record KnownBug(
         }
 
         /** Requires one of these etcd versions. */
-        Builder onlyEtcd(String... versions) {
+        Builder requiresEtcd(String... versions) {
             etcd = List.of(versions);
             return this;
         }
 
         Builder breaks(String violatedGuarantee, String mechanism) {
-            promise = violatedGuarantee;
+            guarantee = violatedGuarantee;
             explanation = mechanism;
             return this;
         }
@@ -248,8 +250,9 @@ public record KnownBug(
         }
 
         /** Builds a reproduced bug, and derives the number of attempts from the measurement. */
-        KnownBug reproduced(int convictions, int runs, int seconds) {
-            return build(Expected.REPRODUCED, attempts(convictions, runs), new Measured(runs, convictions, seconds));
+        KnownBug reproduced(int reproductions, int runs, int seconds) {
+            return build(
+                    Expected.REPRODUCED, attempts(reproductions, runs), new Measured(runs, reproductions, seconds));
         }
 
         /** Builds a suspected bug that none of {@code runs} runs reproduced. */
@@ -263,7 +266,7 @@ public record KnownBug(
                     software,
                     etcd,
                     fault,
-                    promise,
+                    guarantee,
                     explanation,
                     upstream,
                     expected,
@@ -278,9 +281,9 @@ public record KnownBug(
          * Returns how many attempts make it unlikely that all miss the bug. By the rule of succession, after {@code c}
          * reproductions in {@code n} runs the next run misses with probability {@code (n - c + 1) / (n + 2)}.
          */
-        private static int attempts(int convictions, int runs) {
-            double miss = (runs - convictions + 1.0) / (runs + 2.0);
-            return Math.min(MOST_ATTEMPTS, (int) Math.ceil(Math.log(TOLERATED) / Math.log(miss)));
+        private static int attempts(int reproductions, int runs) {
+            double miss = (runs - reproductions + 1.0) / (runs + 2.0);
+            return Math.min(MAX_ATTEMPTS, (int) Math.ceil(Math.log(MISS_PROBABILITY) / Math.log(miss)));
         }
     }
 }

@@ -12,9 +12,9 @@ import io.schism.checkers.history.Operation;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.campaign.CampaignRun.Explanation;
 import io.schism.results.cluster.Cause;
-import io.schism.results.figures.RecordedCall;
-import io.schism.results.night.NightRun.Explanation;
+import io.schism.results.metrics.RecordedCall;
 import io.schism.results.store.RunDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class Recognition {
     /** A run with more violations of one kind is never confirmed as a known bug. */
-    private static final int MOST_VIOLATIONS = 2_000;
+    private static final int MAX_VIOLATIONS = 2_000;
 
     private final RunRecord run;
     private final List<Checker> checkers;
@@ -55,7 +55,7 @@ public final class Recognition {
     public static Optional<BugLabel> label(RunRecord run, List<Checker> checkers, Budget budget) {
         Recognition recognition = new Recognition(run, checkers, budget);
         Optional<BugLabel> resembled = Optional.empty();
-        for (BugLedger.Recognizable bug : BugLedger.recognizable()) {
+        for (KnownBugs.Recognizable bug : KnownBugs.recognizable()) {
             Optional<BugLabel> label =
                     bug.signature().matchesSettings(run.info()) ? recognition.match(bug) : Optional.empty();
             if (label.filter(BugLabel::confirmed).isPresent()) {
@@ -73,7 +73,7 @@ public final class Recognition {
      * {@code accept} never hides a run that merely resembles one.
      */
     public static Explanation of(RunDirectory run) {
-        String cause = cause(run).map(Cause::sentence).orElse("");
+        String cause = cause(run).map(Cause::description).orElse("");
         return run.readBugLabel()
                 .map(label -> label.confirmed()
                         ? new Explanation(cause, label.id(), label.reason(), label.workaround())
@@ -103,7 +103,7 @@ public final class Recognition {
         }
     }
 
-    private Optional<BugLabel> match(BugLedger.Recognizable bug) {
+    private Optional<BugLabel> match(KnownBugs.Recognizable bug) {
         Signature signature = bug.signature();
         CheckResult result = run.result();
         if (result == null || result.verdict() != Verdict.INVALID) {
@@ -119,7 +119,7 @@ public final class Recognition {
             missing = signature.affects(run.info())
                     ? missingEvidence(signature.symptom(), result)
                     : Optional.of(signature.describe(run.info()) + " is not known to be affected");
-        } catch (BudgetMeter.SpentException e) {
+        } catch (BudgetMeter.BudgetExceededException e) {
             missing = Optional.of("the time budget ran out before every violation was examined");
         }
         if (missing.isPresent() && violations(run, result).noneMatch(signature.symptom()::resembles)) {
@@ -159,7 +159,7 @@ public final class Recognition {
         if (showsAll(part)) {
             return Optional.empty();
         }
-        return recheck(part, run.history(), budget.withEvidence(MOST_VIOLATIONS))
+        return recheck(part, run.history(), budget.withEvidence(MAX_VIOLATIONS))
                 .filter(Recognition::showsAll)
                 .map(all -> missingInEach(symptom, all))
                 .orElse(Optional.of(

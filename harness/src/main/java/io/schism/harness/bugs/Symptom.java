@@ -7,7 +7,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Cause;
 import io.schism.results.cluster.Cause.Rule;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +53,7 @@ enum Symptom {
     private static final long TAKEOVER = TimeUnit.SECONDS.toNanos(2);
 
     /** The race that drops prev_kv hits about one watch in thousands, so more cases in a run have another cause. */
-    private static final int MOST_RACES = 2;
+    private static final int MAX_RACES = 2;
 
     private final @Nullable Rule rule;
 
@@ -143,13 +143,13 @@ enum Symptom {
                         Boolean.TRUE.equals(violation.evidence().details().get(Replay.LEADING_EVENTS_LACK_PREVIOUS)),
                         "the violation is not confined to the first events of a new watch")
                 .or(() -> unless(othersHavePrevious, "no watch of the run delivered any prev_kv"))
-                .or(() -> unless(total <= MOST_RACES, total + " watches are affected, and that race is rare"));
+                .or(() -> unless(total <= MAX_RACES, total + " watches are affected, and that race is rare"));
     }
 
     private static Optional<String> lateResponses(Violation violation) {
         return unless(
                 violation.run().faults().stream()
-                        .filter(fault -> fault.proven() && fault.begun() != null && fault.begun() < violation.time())
+                        .filter(fault -> fault.verified() && fault.begun() != null && fault.begun() < violation.time())
                         .filter(fault -> fault.healed() == null
                                 || fault.healed() + TimeUnit.SECONDS.toNanos(10) > violation.time())
                         .anyMatch(fault -> Set.of("packet", "pause", "cpu-throttle", "disk")

@@ -1,5 +1,5 @@
 /**
- * Known bugs in released software. {@link io.schism.harness.bugs.BugLedger} lists each with a run that reproduces it
+ * Known bugs in released software. {@link io.schism.harness.bugs.KnownBugs} lists each with a run that reproduces it
  * and a control run that must pass.
  */
 @NullMarked

@@ -31,25 +31,26 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
 
     /** Returns whether both the reproduction attempts and the control run ended as expected. */
     boolean asExpected() {
-        boolean enough =
-                bug.expected() == Expected.SUSPECTED ? attempts.stream().noneMatch(Trial::broken) : convictions() > 0;
-        return enough && control.acquitted();
+        boolean enough = bug.expected() == Expected.SUSPECTED
+                ? attempts.stream().noneMatch(Trial::hasError)
+                : reproductions() > 0;
+        return enough && control.isValid();
     }
 
     /** Returns whether a definite verdict differs from the expected one. Unknown verdicts never count. */
-    boolean contradicted() {
+    boolean unexpected() {
         boolean missed = bug.expected() != Expected.SUSPECTED
-                && convictions() == 0
-                && attempts.stream().anyMatch(Trial::acquitted);
-        return !broken() && (missed || control.isInvalid());
+                && reproductions() == 0
+                && attempts.stream().anyMatch(Trial::isValid);
+        return !hasError() && (missed || control.isInvalid());
     }
 
     /** Returns whether a run could not be executed, which makes the results meaningless. */
-    boolean broken() {
-        return control.broken() || attempts.stream().anyMatch(Trial::broken);
+    boolean hasError() {
+        return control.hasError() || attempts.stream().anyMatch(Trial::hasError);
     }
 
-    private long convictions() {
+    private long reproductions() {
         return attempts.stream().filter(Trial::isInvalid).count();
     }
 
@@ -61,11 +62,11 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
                 .sorted()
                 .toList();
         long median = seconds.isEmpty() ? 0 : Math.max(1, seconds.get((seconds.size() - 1) / 2));
-        return new Measured(attempts.size(), (int) convictions(), (int) median);
+        return new Measured(attempts.size(), (int) reproductions(), (int) median);
     }
 
     /** Returns the (lower) median time to the first violation, in seconds from the start of the run. */
-    Optional<String> contradictedAfter() {
+    Optional<String> secondsToFirstViolation() {
         List<Long> times = attempts.stream()
                 .flatMap(trial -> trial.contradictedAt().stream().boxed())
                 .sorted()
@@ -87,21 +88,21 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
     record Trial(int exit, String reason, String directory, long seconds, OptionalLong contradictedAt) {
         /** Runs {@code ./schism test}. */
         static Trial of(List<String> arguments, int seed, Path runs) {
-            List<String> words = new ArrayList<>(List.of("test"));
-            words.addAll(arguments);
-            words.addAll(List.of("--seed", Integer.toString(seed), "--runs", runs.toString(), "--json"));
+            List<String> command = new ArrayList<>(List.of("test"));
+            command.addAll(arguments);
+            command.addAll(List.of("--seed", Integer.toString(seed), "--runs", runs.toString(), "--json"));
             StringWriter out = new StringWriter();
             StringWriter err = new StringWriter();
             CommandLine line = Main.commandLine();
             line.setOut(new PrintWriter(out));
             line.setErr(new PrintWriter(err));
             long start = System.nanoTime();
-            int exit = line.execute(words.toArray(new String[0]));
+            int exit = line.execute(command.toArray(new String[0]));
             long seconds = Math.round((System.nanoTime() - start) / 1e9);
             if (out.toString().isBlank()) {
                 return new Trial(exit, err.toString().strip(), "", seconds, OptionalLong.empty());
             }
-            Printed outcome = Json.read(out.toString(), Printed.class)
+            JsonOutput outcome = Json.read(out.toString(), JsonOutput.class)
                     .orElseThrow(() -> new IllegalStateException("./schism test --json did not write JSON"));
             Long at = outcome.contradictedAt();
             return new Trial(
@@ -112,7 +113,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
                     at == null ? OptionalLong.empty() : OptionalLong.of(at));
         }
 
-        private record Printed(
+        private record JsonOutput(
                 String reason,
                 String directory,
 
@@ -122,24 +123,24 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
             return exit == ExitCode.INVALID.number();
         }
 
-        boolean acquitted() {
+        boolean isValid() {
             return exit == ExitCode.VALID.number();
         }
 
         /** Returns whether the run ended without a verdict, in which case a retry is pointless. */
-        boolean broken() {
-            return exit != ExitCode.UNKNOWN.number() && !isInvalid() && !acquitted();
+        boolean hasError() {
+            return exit != ExitCode.UNKNOWN.number() && !isInvalid() && !isValid();
         }
 
         /** Returns the verdict, or the exit code if there is no verdict. */
-        String word() {
+        String describe() {
             if (isInvalid()) {
                 return "invalid";
             }
-            if (acquitted()) {
+            if (isValid()) {
                 return "valid";
             }
-            return broken() ? "exit " + exit : "unknown";
+            return hasError() ? "exit " + exit : "unknown";
         }
     }
 }

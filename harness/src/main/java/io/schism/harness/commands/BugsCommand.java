@@ -1,8 +1,8 @@
 package io.schism.harness.commands;
 
-import io.schism.harness.bugs.BugLedger;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
@@ -70,33 +70,33 @@ final class BugsCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        positive("--attempts", attempts);
-        positive("--repeat", repeat);
+        requirePositive("--attempts", attempts);
+        requirePositive("--repeat", repeat);
         PrintWriter out = out();
-        List<KnownBug> chosen = chosen();
+        List<KnownBug> selectedBugs = selectedBugs();
         if (list) {
             out.print(
                     names.isEmpty()
-                            ? table(chosen)
-                            : chosen.stream().map(BugsCommand::details).collect(Collectors.joining("\n")));
+                            ? table(selectedBugs)
+                            : selectedBugs.stream().map(BugsCommand::details).collect(Collectors.joining("\n")));
             out.flush();
             return ExitCode.VALID.number();
         }
         List<BugReport> reports = new ArrayList<>();
-        boolean refused = false;
+        boolean skipped = false;
         try (Interrupts interrupts = Interrupts.handledBy(() -> {})) {
-            for (KnownBug bug : chosen) {
+            for (KnownBug bug : selectedBugs) {
                 Optional<String> refusal = refusal(bug);
                 if (refusal.isPresent()) {
                     err().println("schism: " + refusal.get());
                     err().flush();
-                    refused |= bug.example().isEmpty() || !names.isEmpty(); // building the examples is optional
+                    skipped |= bug.example().isEmpty() || !names.isEmpty(); // building the examples is optional
                     continue;
                 }
                 out.print((reports.isEmpty() ? "" : "\n") + details(bug));
                 out.flush();
-                tried(bug, out, interrupts).ifPresent(reports::add);
-                if (interrupts.asked()) {
+                reproduce(bug, out, interrupts).ifPresent(reports::add);
+                if (interrupts.stopRequested()) {
                     break;
                 }
             }
@@ -104,22 +104,22 @@ final class BugsCommand extends Subcommand {
                 out.print("\n" + outcome(reports));
                 out.flush();
             }
-            if (interrupts.asked()) {
+            if (interrupts.stopRequested()) {
                 err().println("schism: stopped; the current run is not counted");
                 err().flush();
                 // The remaining bugs were not run, so only an unexpected result is conclusive.
-                return (exit(reports, refused) == ExitCode.INVALID ? ExitCode.INVALID : ExitCode.UNKNOWN).number();
+                return (exit(reports, skipped) == ExitCode.INVALID ? ExitCode.INVALID : ExitCode.UNKNOWN).number();
             }
         }
-        return exit(reports, refused).number();
+        return exit(reports, skipped).number();
     }
 
     /** Returns the exit code. An unexpected result takes precedence over a bug that could not be run. */
-    private static ExitCode exit(List<BugReport> reports, boolean refused) {
-        if (reports.stream().anyMatch(BugReport::contradicted)) {
+    private static ExitCode exit(List<BugReport> reports, boolean skipped) {
+        if (reports.stream().anyMatch(BugReport::unexpected)) {
             return ExitCode.INVALID;
         }
-        if (refused || reports.stream().anyMatch(BugReport::broken)) {
+        if (skipped || reports.stream().anyMatch(BugReport::hasError)) {
             return ExitCode.HARNESS;
         }
         return reports.stream().allMatch(BugReport::asExpected) ? ExitCode.VALID : ExitCode.UNKNOWN;
@@ -128,7 +128,7 @@ final class BugsCommand extends Subcommand {
     /** Returns a one-line reason and hint if the bug cannot be run with the installed systems. */
     private static Optional<String> refusal(KnownBug bug) {
         if (!Systems.names().contains(bug.system())) {
-            return Optional.of(bug.name() + " needs " + bug.needs());
+            return Optional.of(bug.name() + " needs " + bug.requirements());
         }
         if (bug.etcd().isEmpty()) {
             return Optional.empty();
@@ -148,47 +148,47 @@ final class BugsCommand extends Subcommand {
                         + bug.etcd().get(0) + " first on the PATH (Debian: .ci/fetch-etcd bookworm unpacks 3.4.23)");
     }
 
-    private static void positive(String option, @Nullable Integer number) {
+    private static void requirePositive(String option, @Nullable Integer number) {
         if (number != null && number < 1) {
             throw new UsageException(option + " (" + number + ") must be at least 1");
         }
     }
 
-    private List<KnownBug> chosen() {
+    private List<KnownBug> selectedBugs() {
         try {
             List<KnownBug> rows = names.isEmpty()
-                    ? BugLedger.all()
-                    : names.stream().map(BugLedger::named).toList();
+                    ? KnownBugs.all()
+                    : names.stream().map(KnownBugs::named).toList();
             if (workload == null) {
                 return rows;
             }
             String other = Workloads.named(workload).name();
-            return rows.stream().map(bug -> bug.triedBy(other)).toList();
+            return rows.stream().map(bug -> bug.withWorkload(other)).toList();
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
     /** Runs the reproduction attempts and the control run of one bug. Returns empty if interrupted. */
-    private Optional<BugReport> tried(KnownBug bug, PrintWriter out, Interrupts interrupts) {
-        int most = repeat != null ? repeat : attempts != null ? attempts : bug.attempts();
+    private Optional<BugReport> reproduce(KnownBug bug, PrintWriter out, Interrupts interrupts) {
+        int maxAttempts = repeat != null ? repeat : attempts != null ? attempts : bug.attempts();
         List<BugReport.Trial> trials = new ArrayList<>();
-        for (int seed = 1; seed <= most; seed++) {
-            Optional<BugReport.Trial> made = made("reproduction", bug.reproduction(), seed, out, interrupts);
-            if (made.isEmpty()) {
+        for (int seed = 1; seed <= maxAttempts; seed++) {
+            Optional<BugReport.Trial> runTrial = runTrial("reproduction", bug.reproduction(), seed, out, interrupts);
+            if (runTrial.isEmpty()) {
                 long reproductions =
                         trials.stream().filter(BugReport.Trial::isInvalid).count();
                 out.println("  stopped; reproduced in " + reproductions + " of " + trials.size() + " completed runs");
                 out.flush();
                 return Optional.empty();
             }
-            BugReport.Trial trial = made.get();
+            BugReport.Trial trial = runTrial.get();
             trials.add(trial);
-            if (trial.broken() || (repeat == null && trial.isInvalid())) {
+            if (trial.hasError() || (repeat == null && trial.isInvalid())) {
                 break;
             }
         }
-        Optional<BugReport.Trial> control = made("control", bug.control(), 1, out, interrupts);
+        Optional<BugReport.Trial> control = runTrial("control", bug.control(), 1, out, interrupts);
         if (control.isEmpty()) {
             out.println("  stopped before the control run finished");
             out.flush();
@@ -196,29 +196,29 @@ final class BugsCommand extends Subcommand {
         }
         BugReport report = new BugReport(bug, trials, control.get());
         out.println("  " + (report.asExpected() ? "as expected" : "NOT as expected") + ": "
-                + report.measured().words() + "; the control run is "
-                + report.control().word());
+                + report.measured().describe() + "; the control run is "
+                + report.control().describe());
         if (repeat != null) {
             out.println("  " + probability(report.measured()));
         }
-        report.contradictedAfter()
+        report.secondsToFirstViolation()
                 .ifPresent(seconds -> out.println("  the first violation occurred " + seconds + " s into the run"
-                        + (report.measured().convictions() > 1 ? " (median)" : "")));
+                        + (report.measured().reproductions() > 1 ? " (median)" : "")));
         out.flush();
         return Optional.of(report);
     }
 
     /** Executes one run. Returns empty if interrupted. */
-    private Optional<BugReport.Trial> made(
+    private Optional<BugReport.Trial> runTrial(
             String side, List<String> arguments, int seed, PrintWriter out, Interrupts interrupts) {
-        if (interrupts.asked()) {
+        if (interrupts.stopRequested()) {
             return Optional.empty();
         }
         BugReport.Trial trial = BugReport.Trial.of(arguments, seed, runs);
-        if (interrupts.asked()) {
+        if (interrupts.stopRequested()) {
             return Optional.empty();
         }
-        out.println("  " + side + " run, seed " + seed + ", " + trial.seconds() + " s: " + trial.word() + "; "
+        out.println("  " + side + " run, seed " + seed + ", " + trial.seconds() + " s: " + trial.describe() + "; "
                 + trial.reason() + (trial.directory().isEmpty() ? "" : " (" + trial.directory() + ")"));
         out.flush();
         return Optional.of(trial);
@@ -228,14 +228,14 @@ final class BugsCommand extends Subcommand {
         return String.join(
                 "\n",
                 bug.name() + ": " + bug.software(),
-                "  guarantee     " + bug.promise(),
+                "  guarantee     " + bug.guarantee(),
                 "  cause         " + bug.explanation(),
                 "  reported      " + (bug.upstream().isEmpty() ? "no" : String.join(", ", bug.upstream())),
-                "  needs         " + bug.needs(),
+                "  needs         " + bug.requirements(),
                 "  fault         " + bug.fault(),
                 "  expected      " + (bug.expected() == Expected.SUSPECTED ? "valid or invalid" : "invalid")
                         + " within " + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
-                "  measured      " + bug.measured().words() + "; " + probability(bug.measured()),
+                "  measured      " + bug.measured().describe() + "; " + probability(bug.measured()),
                 "  reproduce     " + bug.command(bug.reproduction()),
                 "  control run   " + bug.command(bug.control()),
                 "");
@@ -251,8 +251,8 @@ final class BugsCommand extends Subcommand {
                 KnownBug::software,
                 KnownBug::workload,
                 KnownBug::fault,
-                bug -> bug.expected().word(),
-                bug -> bug.measured().words(),
+                bug -> bug.expected().label(),
+                bug -> bug.measured().describe(),
                 bug -> bug.measured().bounds());
         return Columns.aligned(
                 List.of("NAME", "SOFTWARE", "WORKLOAD", "FAULT", "EXPECTED", "MEASURED", "95 % BOUNDS"), bugs, columns);
@@ -261,9 +261,9 @@ final class BugsCommand extends Subcommand {
     private static String outcome(List<BugReport> reports) {
         List<Function<BugReport, String>> columns = List.of(
                 report -> report.bug().name(),
-                report -> report.bug().expected().word(),
-                report -> report.measured().words(),
-                report -> report.control().word(),
+                report -> report.bug().expected().label(),
+                report -> report.measured().describe(),
+                report -> report.control().describe(),
                 report -> report.asExpected() ? "as expected" : "NOT AS EXPECTED");
         long wrong = reports.stream().filter(report -> !report.asExpected()).count();
         return Columns.aligned(List.of("NAME", "EXPECTED", "MEASURED", "CONTROL RUN", ""), reports, columns)

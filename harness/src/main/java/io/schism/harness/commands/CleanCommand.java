@@ -56,31 +56,31 @@ final class CleanCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        List<String> done = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
         for (Path mount : FuseMounts.all()) {
             // RUN/disks/NODE
             int names = mount.getNameCount();
-            if (names > 2 && chosen(mount.getName(names - 3))) {
-                done.add(
+            if (names > 2 && isSelected(mount.getName(names - 3))) {
+                messages.add(
                         FuseMounts.detach(mount)
                                 ? "unmounted " + mount
                                 : mount + " is still mounted; umount -l " + mount);
             }
         }
-        done.addAll(ControlGroupCleanup.ofThisMachine().remove(run));
-        done.addAll(SshHosts.clean(hosts));
-        Optional<String> unreachable = DockerEngine.refusal();
-        Optional<String> failure = unreachable.isEmpty() ? removeContainers(done) : Optional.empty();
-        done.addAll(nodeData());
+        messages.addAll(ControlGroupCleanup.ofThisMachine().remove(run));
+        messages.addAll(SshHosts.clean(hosts));
+        Optional<String> unreachable = DockerEngine.unsupportedReason();
+        Optional<String> failure = unreachable.isEmpty() ? removeContainers(messages) : Optional.empty();
+        messages.addAll(nodeData());
         if (run.isEmpty()) {
-            done.addAll(ScratchFiles.removeOfTheDead()); // their names do not say which run they belong to
+            messages.addAll(ScratchFiles.removeOrphans()); // their names do not say which run they belong to
         }
-        done.forEach(out::println);
-        if (done.isEmpty() && failure.isEmpty()) {
+        messages.forEach(out::println);
+        if (messages.isEmpty() && failure.isEmpty()) {
             out.println(unreachable.isEmpty() ? "nothing to clean up" : "nothing to clean up outside containers");
         }
-        unreachable.ifPresent(reason ->
-                out.println("containers were not checked: " + (installed() ? reason : "Docker is not installed")));
+        unreachable.ifPresent(reason -> out.println(
+                "containers were not checked: " + (isDockerInstalled() ? reason : "Docker is not installed")));
         out.flush();
         if (failure.isPresent()) {
             throw new EnvironmentException(failure.get());
@@ -89,11 +89,11 @@ final class CleanCommand extends Subcommand {
     }
 
     /** Removes what runs left in Docker; returns the reason if that fails. */
-    private Optional<String> removeContainers(List<String> done) {
+    private Optional<String> removeContainers(List<String> messages) {
         try {
             new DockerCleanup(DockerEngine.connect())
                     .remove(run.map(DockerCleanup::name))
-                    .forEach(thing -> done.add("removed " + thing));
+                    .forEach(resource -> messages.add("removed " + resource));
             return Optional.empty();
         } catch (EnvironmentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -101,7 +101,7 @@ final class CleanCommand extends Subcommand {
     }
 
     /** Returns whether Docker is installed. An unreachable daemon may still hold leftovers of a run. */
-    private static boolean installed() {
+    private static boolean isDockerInstalled() {
         return System.getenv("DOCKER_HOST") != null
                 || SearchPath.find("dockerd").isPresent()
                 || SearchPath.find("docker").isPresent();
@@ -115,7 +115,7 @@ final class CleanCommand extends Subcommand {
         List<String> lines = new ArrayList<>();
         for (RunSummary summary : RunStore.at(runs).list()) {
             RunDirectory directory = summary.directory();
-            if (chosen(directory.path().getFileName()) && !Files.exists(directory.verdictFile())) {
+            if (isSelected(directory.path().getFileName()) && !Files.exists(directory.verdictFile())) {
                 lines.addAll(removeNodeData(directory.path()));
             }
         }
@@ -123,23 +123,24 @@ final class CleanCommand extends Subcommand {
     }
 
     /** Returns whether this run is selected. Ignores case, because container names are lowercase. */
-    private boolean chosen(@Nullable Path name) {
-        return run.map(wanted -> wanted.equalsIgnoreCase(String.valueOf(name))).orElse(true);
+    private boolean isSelected(@Nullable Path name) {
+        return run.map(runName -> runName.equalsIgnoreCase(String.valueOf(name)))
+                .orElse(true);
     }
 
     private static List<String> removeNodeData(Path run) {
         List<String> lines = new ArrayList<>();
-        List<Path> left =
+        List<Path> leftovers =
                 NODE_DATA.stream().map(run::resolve).filter(Files::isDirectory).toList();
-        if (!left.isEmpty() && inUse(run)) {
+        if (!leftovers.isEmpty() && inUse(run)) {
             return List.of("kept the data of " + run + ": processes of this run are still alive");
         }
-        for (Path folder : left) {
+        for (Path directory : leftovers) {
             try {
-                DirectoryTree.remove(folder);
-                lines.add("removed " + folder);
+                DirectoryTree.remove(directory);
+                lines.add("removed " + directory);
             } catch (IOException e) {
-                lines.add("cannot remove " + folder + " (" + e + "); remove it manually");
+                lines.add("cannot remove " + directory + " (" + e + "); remove it manually");
             }
         }
         return lines;

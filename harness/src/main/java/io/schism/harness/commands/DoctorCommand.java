@@ -4,7 +4,7 @@ import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.environment.Finding;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.ssh.SshHosts;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.run.RunConfiguration;
@@ -56,10 +56,10 @@ final class DoctorCommand extends Subcommand {
     public Integer call() {
         PrintWriter out = out();
         if (environment != null || !hosts.isEmpty()) {
-            refuseWhatARunWouldRefuse();
+            validateEnvironment();
         }
         Doctor doctor = new Doctor(Optional.ofNullable(program), hosts);
-        List<Finding> machine = hosts.isEmpty() ? doctor.machine() : SshHosts.findings(hosts);
+        List<DoctorCheck> machine = hosts.isEmpty() ? doctor.machine() : SshHosts.check(hosts);
         if (json) {
             print(out, hosts.isEmpty() ? "this machine" : "machines", machine);
         } else {
@@ -69,10 +69,10 @@ final class DoctorCommand extends Subcommand {
         }
         out.flush();
         if (all) {
-            Map<String, List<Finding>> faults = faults(doctor, machine);
+            Map<String, List<DoctorCheck>> faults = faults(doctor, machine);
             if (json) {
-                for (Map.Entry<String, List<Finding>> place : faults.entrySet()) {
-                    print(out, place.getKey(), place.getValue());
+                for (Map.Entry<String, List<DoctorCheck>> target : faults.entrySet()) {
+                    print(out, target.getKey(), target.getValue());
                 }
             } else {
                 out.print(table(faults));
@@ -80,11 +80,11 @@ final class DoctorCommand extends Subcommand {
             out.flush();
         }
         // This machine may lack optional features; a named host is either usable or not.
-        boolean usable = hosts.isEmpty() || machine.stream().allMatch(Finding::works);
+        boolean usable = hosts.isEmpty() || machine.stream().allMatch(DoctorCheck::passed);
         return (usable ? ExitCode.VALID : ExitCode.HARNESS).number();
     }
 
-    private void refuseWhatARunWouldRefuse() {
+    private void validateEnvironment() {
         try {
             var unused = RunConfiguration.builder()
                     .environment(Objects.requireNonNullElse(environment, "ssh"))
@@ -96,71 +96,72 @@ final class DoctorCommand extends Subcommand {
     }
 
     /** Returns the availability of every fault, by environment and system. */
-    private Map<String, List<Finding>> faults(Doctor doctor, List<Finding> machine) {
-        Map<String, List<Finding>> faults = new LinkedHashMap<>();
-        for (String place : hosts.isEmpty() ? List.of("local", "docker") : List.of("ssh")) {
-            boolean works = hosts.isEmpty()
-                    ? machine.stream().anyMatch(finding -> finding.name().equals(place) && finding.works())
-                    : machine.stream().allMatch(Finding::works);
-            for (String system : works ? Systems.names() : List.<String>of()) {
-                faults.put(place + " " + system, doctor.faults(place, system));
+    private Map<String, List<DoctorCheck>> faults(Doctor doctor, List<DoctorCheck> machine) {
+        Map<String, List<DoctorCheck>> faults = new LinkedHashMap<>();
+        for (String target : hosts.isEmpty() ? List.of("local", "docker") : List.of("ssh")) {
+            boolean available = hosts.isEmpty()
+                    ? machine.stream().anyMatch(finding -> finding.name().equals(target) && finding.passed())
+                    : machine.stream().allMatch(DoctorCheck::passed);
+            for (String system : available ? Systems.names() : List.<String>of()) {
+                faults.put(target + " " + system, doctor.faults(target, system));
             }
         }
         return faults;
     }
 
-    private static void print(PrintWriter out, String about, List<Finding> findings) {
-        for (Finding finding : findings) {
+    private static void print(PrintWriter out, String about, List<DoctorCheck> findings) {
+        for (DoctorCheck finding : findings) {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("about", about);
             object.put("name", finding.name());
-            object.put("available", finding.works());
-            object.put("message", finding.words());
+            object.put("available", finding.passed());
+            object.put("message", finding.message());
             out.println(Json.line(object));
         }
     }
 
     /** Formats a finding as one line. It is never wrapped, because its hint may be a command to paste. */
-    private static String line(Finding finding) {
+    private static String line(DoctorCheck finding) {
         return String.format(
                 "%3s  %-9s %s%n",
-                finding.works() ? "yes" : "no",
+                finding.passed() ? "yes" : "no",
                 finding.name(),
-                finding.words().lines().findFirst().orElse(""));
+                finding.message().lines().findFirst().orElse(""));
     }
 
     /**
      * Formats a table with a row per fault and a column per target. General notes and the numbered reasons for
      * unavailable faults follow it.
      */
-    private static String table(Map<String, List<Finding>> places) {
+    private static String table(Map<String, List<DoctorCheck>> targets) {
         Map<String, Map<String, String>> rows = new LinkedHashMap<>();
         List<String> reasons = new ArrayList<>();
-        StringBuilder below = new StringBuilder("\n");
-        places.forEach((place, findings) -> findings.forEach(finding -> {
+        StringBuilder footnotes = new StringBuilder("\n");
+        targets.forEach((target, findings) -> findings.forEach(finding -> {
             if (FaultLabel.parse(finding.name()).variant().isEmpty()) {
-                below.append(place).append(": ").append(finding.words()).append('\n');
+                footnotes.append(target).append(": ").append(finding.message()).append('\n');
                 return;
             }
-            if (!finding.works() && !reasons.contains(finding.words())) {
-                reasons.add(finding.words());
+            if (!finding.passed() && !reasons.contains(finding.message())) {
+                reasons.add(finding.message());
             }
-            String cell = finding.works() ? "yes" : "no " + (reasons.indexOf(finding.words()) + 1);
-            rows.computeIfAbsent(finding.name(), name -> new HashMap<>()).put(place, cell);
+            String cell = finding.passed() ? "yes" : "no " + (reasons.indexOf(finding.message()) + 1);
+            rows.computeIfAbsent(finding.name(), name -> new HashMap<>()).put(target, cell);
         }));
-        List<String> heads = new ArrayList<>(List.of("FAULT"));
+        List<String> headers = new ArrayList<>(List.of("FAULT"));
         List<Function<String, String>> columns = new ArrayList<>(List.of(name -> name));
-        places.keySet().forEach(place -> {
-            heads.add(place);
-            columns.add(name -> rows.getOrDefault(name, Map.of()).getOrDefault(place, ""));
+        targets.keySet().forEach(target -> {
+            headers.add(target);
+            columns.add(name -> rows.getOrDefault(name, Map.of()).getOrDefault(target, ""));
         });
         for (int i = 0; i < reasons.size(); i++) {
-            below.append("no ")
+            footnotes
+                    .append("no ")
                     .append(i + 1)
                     .append(": ")
                     .append(reasons.get(i))
                     .append('\n');
         }
-        return Columns.aligned(heads, List.copyOf(rows.keySet()), columns) + below;
+        return Columns.aligned(headers, List.copyOf(rows.keySet()), columns) + footnotes;
     }
 }

@@ -52,23 +52,23 @@ final class ImagesCommand extends Subcommand {
         }
         if (harness) {
             Map<String, Path> programs = new TreeMap<>();
-            Systems.all().forEach(type -> programs.putAll(type.forHarnessImage()));
+            Systems.all().forEach(type -> programs.putAll(type.harnessImageBinaries()));
             out.println(images.harness(Main.class, programs));
             out.flush();
             return ExitCode.VALID.number();
         }
         if (!list) {
-            images.pod();
+            images.sidecar();
             for (SystemType type : Systems.all()) {
-                type.images(programs, out::println).forEach(images::built);
+                type.images(programs, out::println).forEach(images::buildIfMissing);
             }
         }
         show(out, "have", images.list());
         return ExitCode.VALID.number();
     }
 
-    private static void show(PrintWriter out, String word, List<LocalImages.Built> images) {
-        images.forEach(image -> out.printf("%s %s  %.1f MB%n", word, image.reference(), image.bytes() / 1e6));
+    private static void show(PrintWriter out, String label, List<LocalImages.ImageInfo> images) {
+        images.forEach(image -> out.printf("%s %s  %.1f MB%n", label, image.reference(), image.bytes() / 1e6));
         out.flush();
     }
 }

@@ -6,9 +6,9 @@ import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.console.Wrapping;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.lessons.Lesson;
-import io.schism.harness.lessons.LessonBook;
+import io.schism.harness.lessons.LessonCatalog;
 import io.schism.harness.lessons.Phrases;
-import io.schism.harness.lessons.Play;
+import io.schism.harness.lessons.Playthrough;
 import io.schism.harness.lessons.Scores;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class LearnCommand extends Subcommand {
         Scores scores = Scores.of(System.getenv(), Path.of(System.getProperty("user.home")));
         if (reset) {
             scores.reset();
-            print(out, phrases.say("forgotten"));
+            print(out, phrases.format("forgotten"));
             return ExitCode.VALID.number();
         }
         if (number == null) {
@@ -78,19 +78,23 @@ final class LearnCommand extends Subcommand {
     }
 
     private int play(Lesson lesson, Phrases phrases, Scores scores, PrintWriter out) {
-        Phrases own = phrases.of(lesson);
-        print(out, own.say("head", lesson.number(), own.say("title")));
-        print(out, own.say(lesson.seconds() == 0 ? "duration.none" : "duration", lesson.seconds()));
+        Phrases lessonPhrases = phrases.of(lesson);
+        print(out, lessonPhrases.format("head", lesson.number(), lessonPhrases.format("title")));
+        print(out, lessonPhrases.format(lesson.seconds() == 0 ? "duration.none" : "duration", lesson.seconds()));
         try {
-            LessonRuns laboratory = new LessonRuns(runs, own, out);
+            LessonRuns laboratory = new LessonRuns(runs, lessonPhrases, out);
             Random random = new Random();
-            Play.Result result = new Play(
-                            lesson, phrases, new Console(own, out), laboratory, order -> order.shuffled(random))
+            Playthrough.Result result = new Playthrough(
+                            lesson,
+                            phrases,
+                            new Console(lessonPhrases, out),
+                            laboratory,
+                            order -> order.shuffled(random))
                     .play();
             result.points().ifPresent(points -> scores.add(lesson, points));
-            return (result.shown() ? ExitCode.VALID : ExitCode.UNKNOWN).number();
-        } catch (Left left) {
-            print(out, own.say("left"));
+            return (result.reproduced() ? ExitCode.VALID : ExitCode.UNKNOWN).number();
+        } catch (QuitException left) {
+            print(out, lessonPhrases.format("left"));
             return ExitCode.VALID.number();
         }
     }
@@ -103,8 +107,8 @@ final class LearnCommand extends Subcommand {
 
     private String language() {
         if (language == null) {
-            String usual = Locale.getDefault().getLanguage();
-            return Phrases.LANGUAGES.contains(usual) ? usual : Phrases.LANGUAGES.get(0);
+            String systemLanguage = Locale.getDefault().getLanguage();
+            return Phrases.LANGUAGES.contains(systemLanguage) ? systemLanguage : Phrases.LANGUAGES.get(0);
         }
         String chosen = language.toLowerCase(Locale.ROOT).replaceFirst("[-_.].*", "");
         if (!Phrases.LANGUAGES.contains(chosen)) {
@@ -116,44 +120,47 @@ final class LearnCommand extends Subcommand {
 
     private static Lesson lesson(int number) {
         try {
-            return LessonBook.numbered(number);
+            return LessonCatalog.byNumber(number);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
     private static String list(Phrases phrases, Scores scores) {
-        StringBuilder text = new StringBuilder(phrases.say("list.head")).append("\n\n");
-        List<Lesson> lessons = LessonBook.all();
+        StringBuilder text = new StringBuilder(phrases.format("list.head")).append("\n\n");
+        List<Lesson> lessons = LessonCatalog.all();
         int widest = lessons.stream()
-                .mapToInt(lesson -> Wrapping.columns(phrases.of(lesson).say("title")))
+                .mapToInt(lesson -> Wrapping.columns(phrases.of(lesson).format("title")))
                 .max()
                 .orElse(0);
         Optional<Lesson> next = Optional.empty();
         for (Lesson lesson : lessons) {
-            String title = phrases.of(lesson).say("title");
+            String title = phrases.of(lesson).format("title");
             OptionalInt points = scores.of(lesson);
             next = next.isEmpty() && points.isEmpty() ? Optional.of(lesson) : next;
             text.append(String.format(Locale.ROOT, "%4d  ", lesson.number()))
                     .append(title)
                     .append(" ".repeat(widest - Wrapping.columns(title) + 2))
-                    .append(phrases.say(lesson.seconds() == 0 ? "list.takes-none" : "list.takes", lesson.seconds()))
-                    .append(points.isEmpty() ? "" : "  " + phrases.say("list.done", points.getAsInt(), lesson.points()))
+                    .append(phrases.format(lesson.seconds() == 0 ? "list.takes-none" : "list.takes", lesson.seconds()))
+                    .append(
+                            points.isEmpty()
+                                    ? ""
+                                    : "  " + phrases.format("list.done", points.getAsInt(), lesson.points()))
                     .append('\n');
         }
         return text.append('\n')
-                .append(phrases.say("list.foot", next.orElse(lessons.get(0)).number()))
+                .append(phrases.format("list.foot", next.orElse(lessons.get(0)).number()))
                 .append('\n')
                 .toString();
     }
 
     /** Thrown when the learner quits the lesson. */
-    private static final class Left extends RuntimeException {
+    private static final class QuitException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
     /** Prints the lesson to the terminal and reads the learner's choices. */
-    private final class Console implements Play.Learner {
+    private final class Console implements Playthrough.Learner {
         private final BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
         private final Phrases phrases;
@@ -165,7 +172,7 @@ final class LearnCommand extends Subcommand {
         }
 
         @Override
-        public void read(String text) {
+        public void display(String text) {
             print(out, text);
         }
 
@@ -175,18 +182,18 @@ final class LearnCommand extends Subcommand {
                 return Optional.empty();
             }
             char last = (char) ('a' + choices - 1);
-            out.print(phrases.say("prompt", 'a', last) + " ");
+            out.print(phrases.format("prompt", 'a', last) + " ");
             while (true) {
                 out.flush();
                 String answer = line();
                 out.println();
                 if (answer.equals("q")) {
-                    throw new Left();
+                    throw new QuitException();
                 }
                 if (answer.length() == 1 && answer.charAt(0) >= 'a' && answer.charAt(0) <= last) {
                     return Optional.of(answer.charAt(0));
                 }
-                out.print(phrases.say("prompt.again", 'a', last) + " ");
+                out.print(phrases.format("prompt.again", 'a', last) + " ");
             }
         }
 

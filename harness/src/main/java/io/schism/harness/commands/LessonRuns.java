@@ -4,11 +4,11 @@ import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.ProgressLine;
 import io.schism.harness.commands.console.Terminal;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.lessons.Experiment.OnServers;
+import io.schism.harness.lessons.Experiment.ClusterRun;
 import io.schism.harness.lessons.Inspection;
 import io.schism.harness.lessons.LessonResult;
 import io.schism.harness.lessons.Phrases;
-import io.schism.harness.lessons.Play;
+import io.schism.harness.lessons.Playthrough;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.run.RunProgress;
@@ -22,9 +22,9 @@ import java.util.Locale;
 import picocli.CommandLine;
 
 /** Runs the experiments of a lesson and shows their progress. Ctrl-C stops both the run and the lesson. */
-final class LessonRuns implements Play.Laboratory {
+final class LessonRuns implements Playthrough.ExperimentRunner {
     /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
-    private static final int AROUND = 14;
+    private static final int OVERHEAD_SECONDS = 14;
 
     private final Path runs;
     private final Phrases phrases;
@@ -38,38 +38,38 @@ final class LessonRuns implements Play.Laboratory {
     }
 
     @Override
-    public LessonResult attempt(OnServers run, int attempt) {
+    public LessonResult attempt(ClusterRun run, int attempt) {
         RunOptions options = new RunOptions();
         List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
         new CommandLine(options)
                 .registerConverter(Duration.class, new Main.DurationConverter())
                 .parseArgs(arguments.toArray(new String[0]));
-        List<String> words = new ArrayList<>(List.of("./schism", "test"));
-        words.addAll(arguments);
-        RunConfiguration configuration = options.commandLine(words).build();
+        List<String> command = new ArrayList<>(List.of("./schism", "test"));
+        command.addAll(arguments);
+        RunConfiguration configuration = options.commandLine(command).build();
         LearnCommand.print(
                 out,
-                phrases.say(
+                phrases.format(
                         "running",
                         configuration.nodes(),
-                        configuration.timeLimit().toSeconds() + AROUND));
+                        configuration.timeLimit().toSeconds() + OVERHEAD_SECONDS));
         TestRun test = new TestRun(configuration, line -> {});
         try (Interrupts interrupts = Interrupts.handledBy(test::stop);
                 ProgressLine line = new ProgressLine(out, true)) {
             if (live) {
-                line.follow(() -> where(test.progress()));
+                line.follow(() -> describeProgress(test.progress()));
             }
-            LessonResult seen = Inspection.of(run, test.execute());
-            if (interrupts.asked()) {
-                throw new EnvironmentException(phrases.say("stopped"));
+            LessonResult result = Inspection.of(run, test.execute());
+            if (interrupts.stopRequested()) {
+                throw new EnvironmentException(phrases.format("stopped"));
             }
-            return seen;
+            return result;
         }
     }
 
-    private String where(RunProgress progress) {
-        return phrases.say("phase."
+    private String describeProgress(RunProgress progress) {
+        return phrases.format("phase."
                         + progress.phase().name().toLowerCase(Locale.ROOT).replace('_', '-')) + " "
                 + progress.inPhase().toSeconds() + " s";
     }

@@ -49,7 +49,7 @@ final class MaelstromCommand implements Runnable {
             })
     static final class Test extends Subcommand {
         /** Default cluster size. */
-        private static final int NODES = 5;
+        private static final int DEFAULT_NODES = 5;
 
         @Option(
                 names = "--bin",
@@ -130,13 +130,13 @@ final class MaelstromCommand implements Runnable {
                 names = "--max-txn-length",
                 paramLabel = "N",
                 description = "Maximum number of operations per transaction (default: 4).")
-        private int longest = 4;
+        private int maxTxnLength = 4;
 
         @Option(
                 names = "--max-writes-per-key",
                 paramLabel = "N",
                 description = "Maximum number of writes per key (default: 16).")
-        private int writes = 16;
+        private int maxWritesPerKey = 16;
 
         @Option(names = "--log-stderr", description = "Show what nodes write to standard error.")
         private boolean logStderr;
@@ -174,7 +174,7 @@ final class MaelstromCommand implements Runnable {
                 names = {"--username", "--password", "--ssh-private-key", "--nodes-file"},
                 hidden = true,
                 description = "No effect.")
-        private @Nullable String ofMachines;
+        private @Nullable String ignoredSshOption;
 
         @Option(
                 names = {
@@ -186,19 +186,20 @@ final class MaelstromCommand implements Runnable {
                 },
                 hidden = true,
                 description = "No effect.")
-        private boolean ofJepsen;
+        private boolean ignoredJepsenFlag;
 
         @Parameters(paramLabel = "ARGUMENT", description = "Arguments of your program, after --.")
         private List<String> arguments = List.of();
 
         @Override
         public Integer call() {
-            List<String> words = new ArrayList<>(List.of("./schism"));
-            words.addAll(spec.root().commandLine().getParseResult().originalArgs());
-            if (ofMachines != null || ofJepsen) {
+            List<String> command = new ArrayList<>(List.of("./schism"));
+            command.addAll(spec.root().commandLine().getParseResult().originalArgs());
+            if (ignoredSshOption != null || ignoredJepsenFlag) {
                 err().println("schism: options for remote machines have no effect here");
             }
-            return new RunSeries(out(), err(), false, count).make(options(), words, seed != null, configuration -> {});
+            return new RunSeries(out(), err(), false, count)
+                    .execute(options(), command, seed != null, configuration -> {});
         }
 
         private RunOptions options() {
@@ -207,7 +208,7 @@ final class MaelstromCommand implements Runnable {
                     .system("maelstrom")
                     .program(program.getParent() == null ? "./" + program : program.toString())
                     .workload(workload)
-                    .nodes(number == 0 ? NODES : number)
+                    .nodes(number == 0 ? DEFAULT_NODES : number)
                     .timeLimit(seconds(timeLimit))
                     .rate(rate)
                     .concurrency(concurrency)
@@ -225,8 +226,8 @@ final class MaelstromCommand implements Runnable {
             settings.put("topology", topology);
             settings.put("consistency", models.replace(" ", ""));
             settings.put("availability", percent());
-            settings.put("max-txn-length", Integer.toString(longest));
-            settings.put("max-writes-per-key", Integer.toString(writes));
+            settings.put("max-txn-length", Integer.toString(maxTxnLength));
+            settings.put("max-writes-per-key", Integer.toString(maxWritesPerKey));
             if (keys != null) {
                 settings.put("key-count", keys.toString());
             }

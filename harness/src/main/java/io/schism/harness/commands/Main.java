@@ -68,7 +68,7 @@ public final class Main implements Runnable {
     private CommandSpec spec;
 
     /** Global options, which are passed on to child processes. */
-    private List<String> before = List.of();
+    private List<String> globalOptions = List.of();
 
     private Main() {}
 
@@ -83,7 +83,7 @@ public final class Main implements Runnable {
     void with(String path) {
         try {
             OwnSystems.install(path);
-            before = List.of("--plugin", path);
+            globalOptions = List.of("--plugin", path);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -91,12 +91,12 @@ public final class Main implements Runnable {
 
     public static void main(String[] arguments) {
         Thread.setDefaultUncaughtExceptionHandler(Main::unhandled);
-        List<String> words = List.of(arguments);
+        List<String> argumentList = List.of(arguments);
         int exit = ExitCode.HARNESS.number();
         try {
-            exit = commandLine(words::contains).execute(arguments);
+            exit = commandLine(argumentList::contains).execute(arguments);
         } catch (RuntimeException | Error e) {
-            crashed(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
+            reportCrash(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
         } finally {
             // An uncaught error would make the JVM exit with 1, which means invalid.
             System.exit(exit);
@@ -112,43 +112,43 @@ public final class Main implements Runnable {
      * Returns a command line in which only the selected subcommands have options. Scanning for options dominates
      * startup time.
      */
-    static CommandLine commandLine(Predicate<String> wanted) {
+    static CommandLine commandLine(Predicate<String> selected) {
         CommandLine line = new Spellings(new Main());
         for (Class<?> type : COMMANDS) {
             Command command = type.getAnnotation(Command.class);
-            CommandSpec known = CommandSpec.create();
-            known.usageMessage().description(command.description());
-            line.addSubcommand(command.name(), wanted.test(command.name()) ? type : known);
+            CommandSpec placeholder = CommandSpec.create();
+            placeholder.usageMessage().description(command.description());
+            line.addSubcommand(command.name(), selected.test(command.name()) ? type : placeholder);
         }
-        if (wanted.test("test")) {
+        if (selected.test("test")) {
             TestHelp.showCommon(Objects.requireNonNull(line.getSubcommands().get("test")));
         }
         line.registerConverter(Duration.class, new DurationConverter());
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setParameterExceptionHandler(Main::misused);
-        line.setExecutionExceptionHandler(Main::failed);
+        line.setParameterExceptionHandler(Main::handleUsageError);
+        line.setExecutionExceptionHandler(Main::handleExecutionError);
         line.setExecutionStrategy(Main::execute);
         line.setExitCodeExceptionMapper(e -> ExitCode.HARNESS.number()); // picocli's default is 1
         return line;
     }
 
-    /** Runs the chosen command. picocli passes exceptions to {@link #failed}, but lets errors through. */
+    /** Runs the chosen command. picocli passes exceptions to {@link #handleExecutionError}, but lets errors through. */
     private static int execute(ParseResult parsed) {
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (Error e) {
-            crashed(e, parsed.commandSpec().commandLine().getErr());
+            reportCrash(e, parsed.commandSpec().commandLine().getErr());
             return ExitCode.HARNESS.number();
         }
     }
 
     /** Returns the command that launches Schism in a new JVM with the same class path and JVM options. */
-    List<String> again() {
+    List<String> relaunchCommand() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(before);
+        command.addAll(globalOptions);
         return command;
     }
 
@@ -168,10 +168,10 @@ public final class Main implements Runnable {
         }
     }
 
-    private static int misused(ParameterException e, String[] arguments) {
+    private static int handleUsageError(ParameterException e, String[] arguments) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName(" ");
         String problem = problem(e);
-        complain(
+        printError(
                 e.getCommandLine().getErr(),
                 problem + (problem.endsWith("?") ? " See " : "; see ") + command + " --help");
         return ExitCode.USAGE.number();
@@ -183,44 +183,45 @@ public final class Main implements Runnable {
             return String.valueOf(e.getMessage())
                     .replaceFirst(" is not an? (int|long|double)$", " is not a valid number");
         }
-        String word = unmatched.getUnmatched().get(0);
+        String argument = unmatched.getUnmatched().get(0);
         boolean command = !e.getCommandLine().getSubcommands().isEmpty();
-        String kind = word.startsWith("-") ? "option" : command ? "command" : "argument";
-        List<String> near = unmatched.getSuggestions();
-        return "there is no " + kind + " " + word
-                + (near.isEmpty() ? "" : "; did you mean " + String.join(" or ", near) + "?");
+        String kind = argument.startsWith("-") ? "option" : command ? "command" : "argument";
+        List<String> suggestions = unmatched.getSuggestions();
+        return "there is no " + kind + " " + argument
+                + (suggestions.isEmpty() ? "" : "; did you mean " + String.join(" or ", suggestions) + "?");
     }
 
-    private static int failed(Exception e, CommandLine line, ParseResult parsed) {
+    private static int handleExecutionError(Exception e, CommandLine line, ParseResult parsed) {
         if (e instanceof UsageException) {
-            complain(line.getErr(), String.valueOf(e.getMessage()));
+            printError(line.getErr(), String.valueOf(e.getMessage()));
             return ExitCode.USAGE.number();
         }
         if (e instanceof EnvironmentException || e instanceof RunStoreException) {
             // The first line says what is wrong and how to fix it. The end of a node's log may follow.
             String[] lines = String.valueOf(e.getMessage()).split("\\R", 2);
-            complain(line.getErr(), lines[0]);
+            printError(line.getErr(), lines[0]);
             if (lines.length > 1) {
                 line.getErr().println(SafeWriter.escape(lines[1].indent(2).stripTrailing()));
                 line.getErr().flush();
             }
             return ExitCode.HARNESS.number();
         }
-        crashed(e, line.getErr());
+        reportCrash(e, line.getErr());
         return ExitCode.HARNESS.number();
     }
 
     /** Reports an unexpected exception or error in one line. */
-    private static void crashed(Throwable e, PrintWriter err) {
+    private static void reportCrash(Throwable e, PrintWriter err) {
         boolean trace = System.getenv(TRACE) != null;
-        complain(err, Heap.exhaustion(e).orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 for a stack trace")));
+        printError(
+                err, Heap.exhaustion(e).orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 for a stack trace")));
         if (trace) {
             e.printStackTrace(err);
             err.flush();
         }
     }
 
-    private static void complain(PrintWriter err, String message) {
+    private static void printError(PrintWriter err, String message) {
         err.println("schism: " + SafeWriter.escape(message.replaceAll("\\s*\\R\\s*", " ")));
         err.flush();
     }

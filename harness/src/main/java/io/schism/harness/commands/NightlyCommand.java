@@ -1,12 +1,12 @@
 package io.schism.harness.commands;
 
+import io.schism.harness.campaign.Campaign;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.nights.Night;
-import io.schism.results.night.NightFolder;
-import io.schism.results.night.NightReport;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -80,34 +80,36 @@ final class NightlyCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        NightFolder folder = NightFolder.of(runs, NightFolder.dayOf(Instant.now()));
+        CampaignDirectory directory = CampaignDirectory.of(runs, CampaignDirectory.dayOf(Instant.now()));
         int part = part(0);
         int parts = part(1);
         long limit = bytes(keep);
         if (list) {
-            usage(() -> Night.preview(folder, budget, matrix, out::println)).forEach(out::println);
+            usage(() -> Campaign.preview(directory, budget, matrix, out::println))
+                    .forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();
         }
-        Night night = usage(() -> new Night(main.again(), folder, budget, matrix, part, parts, limit, out::println));
-        try (Interrupts interrupts = Interrupts.handledBy(night::stop)) {
-            return announce(night.folder(), night.run(), out);
+        Campaign campaign = usage(() ->
+                new Campaign(main.relaunchCommand(), directory, budget, matrix, part, parts, limit, out::println));
+        try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
+            return printResult(campaign.folder(), campaign.run(), out);
         }
     }
 
     /**
      * Prints the campaign's verdict, appends it to the GitHub job summary if there is one, and returns the exit code.
      */
-    static int announce(NightFolder folder, NightReport report, PrintWriter out) {
+    static int printResult(CampaignDirectory directory, CampaignReport report, PrintWriter out) {
         out.println();
-        out.println(report.verdict().word().toUpperCase(Locale.ROOT) + "  " + report.reason());
-        out.println("report  " + folder.path().resolve("night.html"));
+        out.println(report.verdict().id().toUpperCase(Locale.ROOT) + "  " + report.reason());
+        out.println("report  " + directory.path().resolve("night.html"));
         String summary = System.getenv("GITHUB_STEP_SUMMARY");
         if (summary != null && !summary.isEmpty()) {
             try {
                 Files.writeString(
                         Path.of(summary),
-                        Files.readString(folder.path().resolve("summary.md")),
+                        Files.readString(directory.path().resolve("summary.md")),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.APPEND);
             } catch (IOException e) {

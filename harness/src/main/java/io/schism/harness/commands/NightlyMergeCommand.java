@@ -1,10 +1,10 @@
 package io.schism.harness.commands;
 
+import io.schism.harness.campaign.MergedCampaign;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.nights.MergedNight;
-import io.schism.results.night.NightFolder;
-import io.schism.results.night.NightReport;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignReport;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ final class NightlyMergeCommand extends Subcommand {
             paramLabel = "DIR",
             arity = "1..*",
             description = "Shard directories, such as runs/night/2026-12-17 from each machine.")
-    private List<Path> parts = List.of();
+    private List<Path> shards = List.of();
 
     @Option(
             names = "--runs",
@@ -29,9 +29,9 @@ final class NightlyMergeCommand extends Subcommand {
     @Override
     public Integer call() {
         try {
-            NightFolder night = NightFolder.of(runs, NightFolder.dayOf(parts));
-            NightReport report = MergedNight.of(parts, night);
-            return NightlyCommand.announce(night, report, out());
+            CampaignDirectory campaign = CampaignDirectory.of(runs, CampaignDirectory.dayOf(shards));
+            CampaignReport report = MergedCampaign.of(shards, campaign);
+            return NightlyCommand.printResult(campaign, report, out());
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

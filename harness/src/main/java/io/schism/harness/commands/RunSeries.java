@@ -1,7 +1,7 @@
 package io.schism.harness.commands;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
@@ -33,45 +33,45 @@ import java.util.function.Consumer;
  * Executes one or more runs, stopping at the first invalid one, and prints their results.
  *
  * @param json whether to print one JSON object per run
- * @param most the maximum number of runs
+ * @param maxRuns the maximum number of runs
  */
-record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
+record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
     private static final int SEED_BOUND = 1_000_000;
     private static final String SEED = "--seed";
     private static final String REPEAT = "--repeat";
     /** Options that apply to the series rather than to a single run. */
-    private static final Set<String> OF_SERIES = Set.of(REPEAT, "--test-count", SEED);
+    private static final Set<String> SERIES_OPTIONS = Set.of(REPEAT, "--test-count", SEED);
 
     RunSeries {
-        if (most < 1) {
-            throw new UsageException(REPEAT + " (" + most + ") must be at least 1");
+        if (maxRuns < 1) {
+            throw new UsageException(REPEAT + " (" + maxRuns + ") must be at least 1");
         }
     }
 
     /**
      * Executes the runs.
      *
-     * @param words the command line, starting with {@code ./schism}
+     * @param commandLine the command line, starting with {@code ./schism}
      * @param seeded whether the user gave a seed; the first run uses it, and each further run increments it
      * @param check validates a configuration and throws {@link IllegalArgumentException} to reject it
      * @return the number of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run was
      *     invalid
      */
-    int make(RunOptions options, List<String> words, boolean seeded, Consumer<RunConfiguration> check) {
+    int execute(RunOptions options, List<String> commandLine, boolean seeded, Consumer<RunConfiguration> check) {
         try {
             long seed = seeded ? options.build().seed() : new SecureRandom().nextInt(SEED_BOUND);
             AtomicBoolean stopped = new AtomicBoolean();
             RunOutcome worst = null;
-            int made = 0;
-            while (made < most && !stopped.get() && !(worst != null && verdict(worst) == Verdict.INVALID)) {
-                RunConfiguration configuration = options.seed(seed + made)
-                        .commandLine(single(words, seed + made))
+            int completedRuns = 0;
+            while (completedRuns < maxRuns && !stopped.get() && !(worst != null && verdict(worst) == Verdict.INVALID)) {
+                RunConfiguration configuration = options.seed(seed + completedRuns)
+                        .commandLine(singleRunCommand(commandLine, seed + completedRuns))
                         .build();
                 check.accept(configuration);
                 RunOutcome outcome = run(configuration, stopped);
-                made++;
-                if (most > 1 && !json) {
-                    out.println(line(made, outcome));
+                completedRuns++;
+                if (maxRuns > 1 && !json) {
+                    out.println(line(completedRuns, outcome));
                 }
                 out.print(json ? object(outcome) : "");
                 out.flush();
@@ -82,8 +82,9 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
                 printSummary(shown);
             }
             out.flush();
-            if (made < most && verdict(shown) != Verdict.INVALID) {
-                err.println("schism: stopped after " + made + " of " + most + " runs, so the result is unknown");
+            if (completedRuns < maxRuns && verdict(shown) != Verdict.INVALID) {
+                err.println("schism: stopped after " + completedRuns + " of " + maxRuns
+                        + " runs, so the result is unknown");
                 err.flush();
                 return ExitCode.UNKNOWN.number();
             }
@@ -100,10 +101,10 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     private RunOutcome run(RunConfiguration configuration, AtomicBoolean stopped) {
         try (ProgressLine line =
                 new ProgressLine(json ? new PrintWriter(Writer.nullWriter()) : err, Terminal.ERR.rewrites())) {
-            TestRun test = new TestRun(configuration, line::say);
+            TestRun test = new TestRun(configuration, line::println);
             Runnable stop = () -> {
                 stopped.set(true);
-                line.say("stopping early (press Ctrl-C again to exit immediately)");
+                line.println("stopping early (press Ctrl-C again to exit immediately)");
                 test.stop();
             };
             try (Interrupts interrupts = Interrupts.handledBy(stop)) {
@@ -114,28 +115,28 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     }
 
     /** Returns the command line that repeats a single run of the series. */
-    private static List<String> single(List<String> words, long seed) {
-        List<String> single = new ArrayList<>();
-        int end = words.contains("--") ? words.indexOf("--") : words.size();
+    private static List<String> singleRunCommand(List<String> commandLine, long seed) {
+        List<String> singleRunCommand = new ArrayList<>();
+        int end = commandLine.contains("--") ? commandLine.indexOf("--") : commandLine.size();
         for (int i = 0; i < end; i++) {
-            String word = words.get(i);
-            if (!OF_SERIES.contains(word.split("=", 2)[0])) {
-                single.add(word);
-            } else if (!word.contains("=")) {
+            String argument = commandLine.get(i);
+            if (!SERIES_OPTIONS.contains(argument.split("=", 2)[0])) {
+                singleRunCommand.add(argument);
+            } else if (!argument.contains("=")) {
                 i++;
             }
         }
-        single.addAll(List.of(SEED, Long.toString(seed)));
-        single.addAll(words.subList(end, words.size()));
-        return single;
+        singleRunCommand.addAll(List.of(SEED, Long.toString(seed)));
+        singleRunCommand.addAll(commandLine.subList(end, commandLine.size()));
+        return singleRunCommand;
     }
 
     private String line(int number, RunOutcome outcome) {
         String reason =
                 verdict(outcome) == Verdict.VALID ? "" : "  " + outcome.result().reason();
-        return "run " + number + " of " + most + "  " + verdict(outcome).word() + "  seed "
+        return "run " + number + " of " + maxRuns + "  " + verdict(outcome).id() + "  seed "
                 + outcome.record().info().seed() + "  "
-                + Amounts.count(outcome.record().history().invocations(), "operation") + "  " + outcome.directory()
+                + Formats.count(outcome.record().history().invocations(), "operation") + "  " + outcome.directory()
                 + reason;
     }
 
@@ -143,16 +144,18 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         // The summary has colors of its own and sanitizes what it quotes.
         SafeWriter.printTrusted(
                 out,
-                "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.hasColours()));
+                "\n"
+                        + ConsoleSummary.of(
+                                outcome.record(), outcome.directory().toString(), Terminal.OUT.supportsColor()));
         out.print(suggestion(outcome.record().info()));
     }
 
     /** Returns a hint to add faults if the run had none by default, as some systems do to keep a first run quick. */
     static String suggestion(RunInfo run) {
-        boolean asked = run.commandLine().stream()
-                .anyMatch(word -> List.of("--faults", "--plan", "--nemesis").contains(word.split("=", 2)[0]));
+        boolean faultsSpecified = run.commandLine().stream()
+                .anyMatch(argument -> List.of("--faults", "--plan", "--nemesis").contains(argument.split("=", 2)[0]));
         return "none".equals(run.configuration().get("faults"))
-                        && !asked
+                        && !faultsSpecified
                         && run.nodes().size() > 1
                 ? "next    No faults were injected. Add --faults partition to partition the network.\n"
                 : "";
@@ -161,9 +164,9 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     /** Formats the outcome as a single-line JSON object. */
     private static String object(RunOutcome outcome) {
         Map<String, Object> object = new LinkedHashMap<>();
-        object.put("verdict", verdict(outcome).word());
+        object.put("verdict", verdict(outcome).id());
         object.put("reason", outcome.result().reason());
-        outcome.result().contradictedAt().ifPresent(time -> object.put("firstViolationNanos", time));
+        outcome.result().firstViolationTime().ifPresent(time -> object.put("firstViolationNanos", time));
         RunStore.open(outcome.directory())
                 .readBugLabel()
                 .ifPresent(label -> object.put(label.confirmed() ? "knownBug" : "resembles", label.id()));
@@ -180,7 +183,7 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     private static Map<String, String> part(CheckResult result) {
         Map<String, String> part = new LinkedHashMap<>();
         part.put("checker", result.checker());
-        part.put("verdict", result.verdict().word());
+        part.put("verdict", result.verdict().id());
         part.put("reason", result.reason());
         return part;
     }

@@ -50,13 +50,13 @@ final class ServeCommand extends Subcommand {
             throw new UsageException(
                     "--runs (" + runs + ") does not exist; specify the directory that contains the runs");
         }
-        CountDownLatch asked = new CountDownLatch(1);
-        try (Interrupts interrupts = Interrupts.handledBy(asked::countDown);
+        CountDownLatch stopRequested = new CountDownLatch(1);
+        try (Interrupts interrupts = Interrupts.handledBy(stopRequested::countDown);
                 RunServer server = RunServer.start(RunStore.at(runs), port)) {
             PrintWriter out = out();
             out.println("serving " + runs + " at " + server.address() + " (press Ctrl-C to stop)");
             out.flush();
-            asked.await();
+            stopRequested.await();
         } catch (IOException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -1,10 +1,10 @@
 package io.schism.harness.commands;
 
+import io.schism.harness.campaign.Shrink;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.nights.Shrink;
 import io.schism.results.store.RunStore;
 import io.schism.results.store.RunStoreException;
 import java.io.PrintWriter;
@@ -45,7 +45,7 @@ final class ShrinkCommand extends Subcommand {
             names = "--control",
             paramLabel = "KEY=VALUE",
             description = "With --as-bug: a setting for the control run, which must pass (default: none).")
-    private Map<String, String> healthy = new LinkedHashMap<>();
+    private Map<String, String> controlSettings = new LinkedHashMap<>();
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -68,7 +68,7 @@ final class ShrinkCommand extends Subcommand {
                                             : "the run did not fail again, so it cannot be shrunk; try a longer run, or another run with the same failure"));
             String name = bug;
             if (steps.isPresent() && name != null) {
-                out.println(shrink.asBug(name, healthy));
+                out.println(shrink.asBug(name, controlSettings));
             }
             out.flush();
             return (steps.isPresent() && !shrink.stopped() ? ExitCode.VALID : ExitCode.UNKNOWN).number();
@@ -77,7 +77,7 @@ final class ShrinkCommand extends Subcommand {
 
     private Shrink shrink(PrintWriter out) {
         try {
-            return new Shrink(main.again(), RunStore.open(run), budget, out::println);
+            return new Shrink(main.relaunchCommand(), RunStore.open(run), budget, out::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         } catch (IllegalArgumentException e) {

@@ -1,6 +1,6 @@
 package io.schism.harness.commands;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.bench.Etcdctl;
 import io.schism.harness.bench.RelativeSpeed;
 import io.schism.harness.bench.SystemBenchmark;
@@ -94,15 +94,15 @@ final class SystemBenchmarkCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
-        refuseWrongUsage();
+        validateOptions();
         PrintWriter out = out();
         List<TestedSystem> tested = systems.stream().map(this::system).toList(); // fail early if a binary is missing
         for (TestedSystem system : tested) {
             String name = system.name();
-            Path directory = ScratchFiles.folder("bench");
+            Path directory = ScratchFiles.directory("bench");
             try (SystemBenchmark benchmark = SystemBenchmark.start(system, nodes, directory)) {
-                out.println(Amounts.count(nodes, "node") + " of " + name + " "
-                        + system.description().getOrDefault("version", "") + ", " + Amounts.count(slices, "slice")
+                out.println(Formats.count(nodes, "node") + " of " + name + " "
+                        + system.description().getOrDefault("version", "") + ", " + Formats.count(slices, "slice")
                         + " of "
                         + slice.toMillis() + " ms each");
                 table(out, benchmark);
@@ -131,16 +131,16 @@ final class SystemBenchmarkCommand extends Subcommand {
         for (int number : processes) {
             SystemBenchmark.Row row = benchmark.measure(number, slices, slice, warmUp);
             out.println(String.format(Locale.ROOT, "%,11d", number)
-                    + figures(row.harness())
-                    + figures(row.bare())
-                    + figures(row.straight())
+                    + formatMetrics(row.harness())
+                    + formatMetrics(row.bare())
+                    + formatMetrics(row.straight())
                     + share(row.ofBare())
                     + share(row.ofStraight()));
             out.flush();
         }
     }
 
-    private static String figures(SystemBenchmark.Sample sample) {
+    private static String formatMetrics(SystemBenchmark.Sample sample) {
         return String.format(
                 Locale.ROOT,
                 " | %,10.0f %6.2f ms %6.1f ms %4.0f µs%s",
@@ -148,7 +148,7 @@ final class SystemBenchmarkCommand extends Subcommand {
                 sample.p50Micros() / 1e3,
                 sample.p99Micros() / 1e3,
                 sample.processorMicros(),
-                sample.errors() == 0 ? "" : " (" + Amounts.count(sample.errors(), "error") + ")");
+                sample.errors() == 0 ? "" : " (" + Formats.count(sample.errors(), "error") + ")");
     }
 
     private static String share(RelativeSpeed share) {
@@ -176,7 +176,7 @@ final class SystemBenchmarkCommand extends Subcommand {
                                 ours.perSecond()));
     }
 
-    private void refuseWrongUsage() {
+    private void validateOptions() {
         if (processes.stream().anyMatch(number -> number <= 0)) {
             throw new UsageException("--processes (" + processes + ") must be positive numbers");
         }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 final class TestCommand extends Subcommand {
     /** The options that a plan replaces. */
-    private static final List<String> PLANNED_ALREADY =
+    private static final List<String> REPLACED_BY_PLAN =
             List.of("--faults", "--optional-faults", "--intensity", "--targets", "--keep-quorum", "--fault-interval");
 
     @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -46,35 +46,38 @@ final class TestCommand extends Subcommand {
             spec.commandLine().usage(spec.commandLine().getOut());
             return 0;
         }
-        List<String> words = new ArrayList<>(List.of("./schism"));
-        words.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
+        List<String> command = new ArrayList<>(List.of("./schism"));
+        command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         return new RunSeries(out(), err(), json, repeat)
-                .make(run, words, typed("--seed"), this::refuseWhatWouldBeIgnored);
+                .execute(run, command, isSpecified("--seed"), this::rejectIgnoredOptions);
     }
 
-    private void refuseWhatWouldBeIgnored(RunConfiguration configuration) {
-        if (typed("--plan")) {
-            for (String option : PLANNED_ALREADY) {
-                refuse(option, "--plan", "the plan defines the faults, their times and their targets");
+    private void rejectIgnoredOptions(RunConfiguration configuration) {
+        if (isSpecified("--plan")) {
+            for (String option : REPLACED_BY_PLAN) {
+                reject(option, "--plan", "the plan defines the faults, their times and their targets");
             }
         }
-        String place = "--env " + configuration.environment();
+        String environmentOption = "--env " + configuration.environment();
         if (!configuration.environment().equals("local")) {
-            refuse("--keep-data", place, "node data is removed with the nodes; only --env local can keep it");
+            reject(
+                    "--keep-data",
+                    environmentOption,
+                    "node data is removed with the nodes; only --env local can keep it");
         }
         if (!configuration.environment().equals("docker")) {
-            refuse("--image", place, "only --env docker runs nodes from an image");
+            reject("--image", environmentOption, "only --env docker runs nodes from an image");
         }
     }
 
     /** Rejects an explicit option that another option, explicit or default, would override. */
-    private void refuse(String option, String other, String why) {
-        if (typed(option)) {
-            throw new UsageException(option + " has no effect with " + other + " (" + why + "); remove one of them");
+    private void reject(String option, String other, String reason) {
+        if (isSpecified(option)) {
+            throw new UsageException(option + " has no effect with " + other + " (" + reason + "); remove one of them");
         }
     }
 
-    private boolean typed(String option) {
+    private boolean isSpecified(String option) {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 }

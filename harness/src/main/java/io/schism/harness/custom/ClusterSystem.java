@@ -2,12 +2,12 @@ package io.schism.harness.custom;
 
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.system.AbilitySession;
-import io.schism.harness.system.PinnedStores;
+import io.schism.harness.system.CompositeSession;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ interface ClusterSystem extends TestedSystem {
     }
 
     /** Returns the leader that the cluster reports, or empty if it is not one of the given nodes. */
-    default Optional<Node> named(List<Node> nodes, Duration deadline) {
+    default Optional<Node> reportedLeader(List<Node> nodes, Duration deadline) {
         return CustomNodes.answer(cluster()::leader, deadline)
                 .flatMap(leader -> leader)
                 .map(Node::new)
@@ -49,13 +49,13 @@ interface ClusterSystem extends TestedSystem {
     }
 
     @Override
-    default Set<Class<?>> abilities() {
+    default Set<Class<?>> capabilities() {
         return Set.of(ClusterClient.class);
     }
 
     @Override
-    default Stores stores(Environment environment, Duration callDeadline) {
-        return new PinnedStores<>(environment.nodes(), this::session);
+    default SessionFactory sessionFactory(Environment environment, Duration callDeadline) {
+        return new PinnedSessionFactory<>(environment.nodes(), this::session);
     }
 
     private Session session(Node node) {
@@ -75,6 +75,6 @@ interface ClusterSystem extends TestedSystem {
                 // A failure to close does not affect the operations that the client has recorded.
             }
         };
-        return new AbilitySession(closing, client);
+        return new CompositeSession(closing, client);
     }
 }

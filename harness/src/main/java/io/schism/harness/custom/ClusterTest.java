@@ -85,7 +85,7 @@ public final class ClusterTest {
      * @throws IllegalArgumentException if a fault is unsupported or a required method is not implemented
      */
     public ClusterTest faults(String... names) {
-        options.faults(CustomFaults.checked(cluster, List.of(names)));
+        options.faults(CustomFaults.validate(cluster, List.of(names)));
         return this;
     }
 

@@ -46,7 +46,8 @@ public abstract class ContainerCluster implements Cluster {
 
     /** Returns the {@code host:port} to which a container port is currently mapped. A restart changes the mapping. */
     public String address(String node, int port) {
-        Binding[] bindings = engine().inspectContainerCmd(container(node).getContainerId())
+        Binding[] bindings = dockerClient()
+                .inspectContainerCmd(container(node).getContainerId())
                 .exec()
                 .getNetworkSettings()
                 .getPorts()
@@ -64,7 +65,8 @@ public abstract class ContainerCluster implements Cluster {
      */
     @Override
     public boolean ready(String node) throws Exception {
-        ContainerState state = engine().inspectContainerCmd(container(node).getContainerId())
+        ContainerState state = dockerClient()
+                .inspectContainerCmd(container(node).getContainerId())
                 .exec()
                 .getState();
         return Boolean.TRUE.equals(state.getRunning()) && !Boolean.TRUE.equals(state.getPaused());
@@ -72,29 +74,29 @@ public abstract class ContainerCluster implements Cluster {
 
     @Override
     public void kill(String node) {
-        engine().killContainerCmd(container(node).getContainerId()).exec();
+        dockerClient().killContainerCmd(container(node).getContainerId()).exec();
     }
 
     @Override
     public void restart(String node) {
-        engine().startContainerCmd(container(node).getContainerId()).exec();
+        dockerClient().startContainerCmd(container(node).getContainerId()).exec();
     }
 
     @Override
     public void pause(String node) {
-        engine().pauseContainerCmd(container(node).getContainerId()).exec();
+        dockerClient().pauseContainerCmd(container(node).getContainerId()).exec();
     }
 
     @Override
     public void resume(String node) {
-        engine().unpauseContainerCmd(container(node).getContainerId()).exec();
+        dockerClient().unpauseContainerCmd(container(node).getContainerId()).exec();
     }
 
     private GenericContainer<?> container(String node) {
         return containers.get(Integer.parseInt(node.substring(1)) - 1);
     }
 
-    private static DockerClient engine() {
+    private static DockerClient dockerClient() {
         return DockerClientFactory.instance().client();
     }
 }

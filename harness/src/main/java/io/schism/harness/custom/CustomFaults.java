@@ -27,11 +27,11 @@ final class CustomFaults {
      *
      * @throws IllegalArgumentException if the cluster does not support one of the faults
      */
-    static String checked(Cluster cluster, List<String> names) {
+    static String validate(Cluster cluster, List<String> names) {
         if (cluster instanceof ProcessCluster) {
             return names.isEmpty() ? "none" : String.join(",", names); // the local environment supports every fault
         }
-        List<String> chosen = new ArrayList<>();
+        List<String> labels = new ArrayList<>();
         for (String name : names) {
             List<String> methods = METHODS.get(name);
             if (methods == null) {
@@ -40,24 +40,24 @@ final class CustomFaults {
                                 + ") is not supported by the Cluster interface; use kill, pause or partition, or extend ProcessCluster");
             }
             List<String> missing = methods.stream()
-                    .filter(method -> !implemented(cluster, method))
+                    .filter(method -> !isImplemented(cluster, method))
                     .toList();
             if (!missing.isEmpty()) {
                 throw new IllegalArgumentException("fault " + name + " requires "
                         + cluster.getClass().getSimpleName() + " to implement " + enumerate(missing)
                         + "; see Cluster");
             }
-            chosen.addAll(name.equals("partition") ? betweenNodes() : List.of(name));
+            labels.addAll(name.equals("partition") ? nodePartitions() : List.of(name));
         }
-        return chosen.isEmpty() ? "none" : String.join(",", chosen);
+        return labels.isEmpty() ? "none" : String.join(",", labels);
     }
 
     /** Returns all faults that the cluster supports, in the syntax of {@code --faults}. */
-    static String possible(Cluster cluster) {
-        return checked(
+    static String supported(Cluster cluster) {
+        return validate(
                 cluster,
                 METHODS.entrySet().stream()
-                        .filter(fault -> fault.getValue().stream().allMatch(method -> implemented(cluster, method)))
+                        .filter(fault -> fault.getValue().stream().allMatch(method -> isImplemented(cluster, method)))
                         .map(Map.Entry::getKey)
                         .sorted()
                         .toList());
@@ -70,8 +70,8 @@ final class CustomFaults {
      */
     static Optional<String> missing(ProcessCluster cluster, boolean leader, String... methods) {
         List<String> missing = new ArrayList<>(List.of(methods));
-        missing.removeIf(method -> implemented(cluster, method));
-        if (leader && cluster.roles().isEmpty() && !implemented(cluster, "leader")) {
+        missing.removeIf(method -> isImplemented(cluster, method));
+        if (leader && cluster.roles().isEmpty() && !isImplemented(cluster, "leader")) {
             missing.add("roles");
         }
         return missing.isEmpty()
@@ -86,7 +86,7 @@ final class CustomFaults {
      *
      * @throws IllegalArgumentException if it overrides one
      */
-    static void refuseIgnoredOverrides(ProcessCluster cluster) {
+    static void rejectIgnoredOverrides(ProcessCluster cluster) {
         List<String> ignored = Arrays.stream(Cluster.class.getMethods())
                 .filter(method -> !method.getName().equals("ready"))
                 .filter(method -> METHODS.values().stream().anyMatch(names -> names.contains(canonicalName(method))))
@@ -114,7 +114,7 @@ final class CustomFaults {
                         && each.getDeclaringClass() != Cluster.class);
     }
 
-    private static boolean implemented(Cluster cluster, String method) {
+    private static boolean isImplemented(Cluster cluster, String method) {
         return Arrays.stream(cluster.getClass().getMethods())
                 .anyMatch(each -> canonicalName(each).equals(method)
                         && each.getDeclaringClass() != Cluster.class
@@ -126,7 +126,7 @@ final class CustomFaults {
     }
 
     /** Returns the partition shapes between nodes. The harness cannot partition user-defined clients. */
-    private static List<String> betweenNodes() {
+    private static List<String> nodePartitions() {
         return FaultCatalog.standard().family("partition").variants().stream()
                 .map(variant -> variant.name())
                 .filter(shape -> !shape.contains("client"))

@@ -22,33 +22,33 @@ final class CustomLinks implements NetworkControl {
     }
 
     @Override
-    public Optional<String> refusal(LinkImpairment impairment) {
+    public Optional<String> unsupportedReason(LinkImpairment impairment) {
         return impairment instanceof Drop
                 ? Optional.empty()
                 : Optional.of("the Cluster interface supports only dropping messages, not " + impairment.kind());
     }
 
     @Override
-    public synchronized Imposed impose(LinkImpairment impairment, Collection<Link> links) {
-        List<Link> held = new ArrayList<>();
-        long before = lost(links);
+    public synchronized ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
+        List<Link> cutLinks = new ArrayList<>();
+        long lostBefore = lost(links);
         try {
             for (Link link : links) {
-                held.add(link); // added first, so that a failed cut is also rolled back
+                cutLinks.add(link); // added first, so that a failed cut is also rolled back
                 if (cuts.merge(link, 1, Integer::sum) == 1) {
-                    CustomNodes.carryOut(
+                    CustomNodes.runFaultStep(
                             "cut(" + link + ")",
                             () -> cluster.cut(link.from().name(), link.to().name()));
                 }
             }
         } catch (FaultException e) {
-            FaultException.undo(e, () -> release(held));
+            FaultException.rollBack(e, () -> release(cutLinks));
             throw e;
         }
-        return new Imposed() {
+        return new ActiveLinkImpairment() {
             @Override
             public long affected() {
-                return lost(links) - before;
+                return lost(links) - lostBefore;
             }
 
             @Override
@@ -58,18 +58,18 @@ final class CustomLinks implements NetworkControl {
 
             @Override
             public void close() {
-                release(held);
+                release(cutLinks);
             }
         };
     }
 
     /** Removes each link from {@code held} once it is released, so a retry continues with the links that failed. */
-    private synchronized void release(List<Link> held) {
+    private synchronized void release(List<Link> cutLinks) {
         List<FaultException> failures = new ArrayList<>();
-        for (Link link : List.copyOf(held)) {
+        for (Link link : List.copyOf(cutLinks)) {
             try {
                 release(link);
-                held.remove(link);
+                cutLinks.remove(link);
             } catch (FaultException e) {
                 failures.add(e);
             }
@@ -81,7 +81,7 @@ final class CustomLinks implements NetworkControl {
 
     private void release(Link link) {
         if (cuts.getOrDefault(link, 0) == 1) {
-            CustomNodes.carryOut(
+            CustomNodes.runFaultStep(
                     "heal(" + link + ")",
                     () -> cluster.heal(link.from().name(), link.to().name()));
         }

@@ -3,7 +3,7 @@ package io.schism.harness.custom;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Launcher;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.ClockControl;
@@ -29,27 +29,28 @@ import java.util.stream.IntStream;
 
 /** The environment of a cluster that starts and stops its own nodes. Faults are verified by probing the node. */
 final class CustomNodes implements Environment, ProcessControl {
-    private static final Duration QUESTION = Duration.ofSeconds(1);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Cluster cluster;
     /** Whether the cluster is already running and must be neither started nor stopped. */
-    private final boolean runs;
+    private final boolean alreadyRunning;
 
     private final List<Node> nodes;
     private final NetworkControl network;
     /** The state last requested for each node; absent means RUNNING. */
-    private final Map<Node, State> wanted = new ConcurrentHashMap<>();
+    private final Map<Node, State> requestedStates = new ConcurrentHashMap<>();
     /** The start count of each node, which substitutes for a PID. */
-    private final Map<Node, Long> starts = new ConcurrentHashMap<>();
+    private final Map<Node, Long> startCounts = new ConcurrentHashMap<>();
     /** The error of each node's last failed restart; removed after a successful restart. */
     private final Map<Node, String> restartErrors = new ConcurrentHashMap<>();
 
     /** Uses daemon threads, because a call to a paused node may block forever. */
-    private static final ExecutorService QUESTIONS = Executors.newCachedThreadPool(DaemonThread.named("schism-ready"));
+    private static final ExecutorService CALL_EXECUTOR =
+            Executors.newCachedThreadPool(DaemonThread.named("schism-ready"));
 
-    CustomNodes(Cluster cluster, boolean runs) {
+    CustomNodes(Cluster cluster, boolean alreadyRunning) {
         this.cluster = cluster;
-        this.runs = runs;
+        this.alreadyRunning = alreadyRunning;
         this.nodes = IntStream.rangeClosed(1, cluster.nodes())
                 .mapToObj(number -> new Node("n" + number))
                 .toList();
@@ -61,26 +62,26 @@ final class CustomNodes implements Environment, ProcessControl {
         void run() throws Exception;
     }
 
-    static void carryOut(String what, Step step) {
+    static void runFaultStep(String description, Step step) {
         try {
             step.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException(what + " was interrupted", e);
+            throw new FaultException(description + " was interrupted", e);
         } catch (Exception e) {
-            throw new FaultException(what + " failed: " + e, e);
+            throw new FaultException(description + " failed: " + e, e);
         }
     }
 
-    boolean ready(Node node, Duration deadline) {
-        return answer(() -> cluster.ready(node.name()), deadline).orElse(false);
+    boolean ready(Node node, Duration timeout) {
+        return answer(() -> cluster.ready(node.name()), timeout).orElse(false);
     }
 
     /** Calls user code and returns its result, or empty if it throws or times out. */
-    static <T> Optional<T> answer(Callable<T> question, Duration deadline) {
+    static <T> Optional<T> answer(Callable<T> callable, Duration timeout) {
         try {
-            return Optional.ofNullable(ask(question, deadline));
-        } catch (StoreException silent) {
+            return Optional.ofNullable(call(callable, timeout));
+        } catch (StoreException unresponsive) {
             return Optional.empty(); // the node is dead, paused or partitioned
         }
     }
@@ -90,10 +91,10 @@ final class CustomNodes implements Environment, ProcessControl {
      *
      * @throws StoreException if the call throws or times out
      */
-    static <T> T ask(Callable<T> question, Duration deadline) {
-        Future<T> answer = QUESTIONS.submit(question);
+    static <T> T call(Callable<T> callable, Duration timeout) {
+        Future<T> answer = CALL_EXECUTOR.submit(callable);
         try {
-            return answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(Kind.OTHER, "interrupted", e);
@@ -101,7 +102,7 @@ final class CustomNodes implements Environment, ProcessControl {
             throw new StoreException(Kind.OTHER, String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
             answer.cancel(true);
-            throw new StoreException(Kind.TIMEOUT, "no response within " + deadline.toMillis() + " ms", e);
+            throw new StoreException(Kind.TIMEOUT, "no response within " + timeout.toMillis() + " ms", e);
         }
     }
 
@@ -116,13 +117,13 @@ final class CustomNodes implements Environment, ProcessControl {
     }
 
     @Override
-    public List<Site> sites() {
+    public List<NodeConfig> nodeConfigs() {
         return List.of();
     }
 
     @Override
     public void start(Launcher launcher) {
-        if (runs) {
+        if (alreadyRunning) {
             return;
         }
         try {
@@ -173,26 +174,26 @@ final class CustomNodes implements Environment, ProcessControl {
                                 return "ready(" + node + ") throws " + e;
                             }
                         },
-                        QUESTION)
+                        PROBE_TIMEOUT)
                 .orElse("");
     }
 
     @Override
     public State state(Node node) {
-        State state = wanted.getOrDefault(node, State.RUNNING);
-        return state == State.RUNNING || ready(node, QUESTION) ? State.RUNNING : state;
+        State state = requestedStates.getOrDefault(node, State.RUNNING);
+        return state == State.RUNNING || ready(node, PROBE_TIMEOUT) ? State.RUNNING : state;
     }
 
     @Override
     public Optional<Long> pid(Node node) {
-        return state(node) == State.DEAD ? Optional.empty() : Optional.of(starts.getOrDefault(node, 1L));
+        return state(node) == State.DEAD ? Optional.empty() : Optional.of(startCounts.getOrDefault(node, 1L));
     }
 
     @Override
     public void kill(Node node) {
-        if (wanted.get(node) != State.DEAD) {
-            carryOut("kill(" + node + ")", () -> cluster.kill(node.name()));
-            wanted.put(node, State.DEAD);
+        if (requestedStates.get(node) != State.DEAD) {
+            runFaultStep("kill(" + node + ")", () -> cluster.kill(node.name()));
+            requestedStates.put(node, State.DEAD);
         }
     }
 
@@ -203,39 +204,39 @@ final class CustomNodes implements Environment, ProcessControl {
 
     @Override
     public void start(Node node) {
-        if (wanted.get(node) == State.DEAD) {
+        if (requestedStates.get(node) == State.DEAD) {
             try {
-                carryOut("restart(" + node + ")", () -> cluster.restart(node.name()));
+                runFaultStep("restart(" + node + ")", () -> cluster.restart(node.name()));
             } catch (FaultException e) {
                 restartErrors.put(node, String.valueOf(e.getMessage()));
                 throw e;
             }
             restartErrors.remove(node);
-            wanted.remove(node);
-            starts.merge(node, 2L, (old, first) -> old + 1);
+            requestedStates.remove(node);
+            startCounts.merge(node, 2L, (old, first) -> old + 1);
         }
     }
 
     @Override
     public void pause(Node node) {
-        if (!wanted.containsKey(node)) {
-            carryOut("pause(" + node + ")", () -> cluster.pause(node.name()));
-            wanted.put(node, State.PAUSED);
+        if (!requestedStates.containsKey(node)) {
+            runFaultStep("pause(" + node + ")", () -> cluster.pause(node.name()));
+            requestedStates.put(node, State.PAUSED);
         }
     }
 
     @Override
     public void resume(Node node) {
-        if (wanted.get(node) == State.PAUSED) {
-            carryOut("resume(" + node + ")", () -> cluster.resume(node.name()));
-            wanted.remove(node);
+        if (requestedStates.get(node) == State.PAUSED) {
+            runFaultStep("resume(" + node + ")", () -> cluster.resume(node.name()));
+            requestedStates.remove(node);
         }
     }
 
     @Override
     public void close() {
         try {
-            if (!runs) {
+            if (!alreadyRunning) {
                 cluster.stop();
             }
         } catch (InterruptedException e) {

@@ -15,13 +15,14 @@ import java.util.TreeMap;
 /**
  * Adapts a user-defined cluster to {@link SystemType}.
  *
- * @param runs whether the cluster is already running and must be neither started nor stopped
+ * @param alreadyRunning whether the cluster is already running and must be neither started nor stopped
  */
-record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads, boolean runs) implements SystemType {
+record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads, boolean alreadyRunning)
+        implements SystemType {
     /** Creates a system type that is named after the cluster's class. */
-    static CustomType of(Cluster cluster, List<SessionWorkload> workloads, boolean runs) {
+    static CustomType of(Cluster cluster, List<SessionWorkload> workloads, boolean alreadyRunning) {
         String name = cluster.getClass().getSimpleName();
-        return new CustomType(name.isEmpty() ? "your cluster" : name, cluster, workloads, runs);
+        return new CustomType(name.isEmpty() ? "your cluster" : name, cluster, workloads, alreadyRunning);
     }
 
     @Override
@@ -46,7 +47,7 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
     }
 
     @Override
-    public int usualNodes() {
+    public int defaultNodeCount() {
         return cluster.nodes();
     }
 
@@ -56,26 +57,26 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
     }
 
     @Override
-    public Optional<String> refusal(String program) {
+    public Optional<String> unsupportedReason(String program) {
         return Optional.of(name + " starts its own binary and would ignore " + program + "; omit the option");
     }
 
     @Override
-    public String usualFaults() {
-        return cluster instanceof ProcessCluster ? SystemType.super.usualFaults() : CustomFaults.possible(cluster);
+    public String defaultFaults() {
+        return cluster instanceof ProcessCluster ? SystemType.super.defaultFaults() : CustomFaults.supported(cluster);
     }
 
     @Override
     public TestedSystem create(SystemOptions options) {
-        cluster.missing().ifPresent(why -> {
-            throw new EnvironmentException(name + " cannot run here: " + why);
+        cluster.missing().ifPresent(reason -> {
+            throw new EnvironmentException(name + " cannot run here: " + reason);
         });
         Settings settings = Settings.of(settings(), options.settings());
         if (cluster instanceof ProcessCluster processes) {
-            CustomFaults.refuseIgnoredOverrides(processes);
+            CustomFaults.rejectIgnoredOverrides(processes);
             processes.set(settings.all());
             return new ProcessSystem(name, processes);
         }
-        return new CustomSystem(name, cluster, runs);
+        return new CustomSystem(name, cluster, alreadyRunning);
     }
 }

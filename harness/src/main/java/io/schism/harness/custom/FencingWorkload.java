@@ -24,7 +24,7 @@ record FencingWorkload(String prefix) implements SessionWorkload {
     static final String NAME = "fencing";
     private static final String ACQUIRE = "acquire";
     private static final int LOCKS = 4;
-    private static final Duration TURN = Duration.ofSeconds(2);
+    private static final Duration TIME_PER_LOCK = Duration.ofSeconds(2);
 
     @Override
     public String name() {
@@ -43,23 +43,23 @@ record FencingWorkload(String prefix) implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(ClusterClient.class);
     }
 
     /** Returns a low rate: lock acquisitions are serialized, so extra requests would only queue. */
     @Override
-    public double usualRate() {
+    public double defaultRate() {
         return 20;
     }
 
     @Override
     public Client client(Session session) {
-        ClusterClient client = session.need(ClusterClient.class);
+        ClusterClient client = session.require(ClusterClient.class);
         return new Client() {
             @Override
             public Outcome invoke(Operation invocation) {
-                return ClientAnswer.of(client, ACQUIRE, List.of(prefix + invocation.key()), Outcome::ok);
+                return ClientOutcomes.of(client, ACQUIRE, List.of(prefix + invocation.key()), Outcome::ok);
             }
 
             @Override
@@ -75,7 +75,7 @@ record FencingWorkload(String prefix) implements SessionWorkload {
                 options.concurrency(),
                 Long.MAX_VALUE,
                 turn -> turn % LOCKS,
-                lock -> Generators.timeLimit(TURN, Generators.always(Task.of(ACQUIRE, null))));
+                lock -> Generators.timeLimit(TIME_PER_LOCK, Generators.always(Task.of(ACQUIRE, null))));
     }
 
     @Override

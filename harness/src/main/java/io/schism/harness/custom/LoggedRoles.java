@@ -1,7 +1,7 @@
 package io.schism.harness.custom;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.system.TestedSystem.RoleTaken;
+import io.schism.harness.system.TestedSystem.RoleChange;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.results.RoleChange.Role;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the leader by matching user-supplied patterns against node logs. Thread-safe. */
 final class LoggedRoles {
     private static final String TERM = "term";
-    private static final int MOST_BYTES = 1 << 24;
+    private static final int MAX_READ_BYTES = 1 << 24;
 
     private final Map<Role, Pattern> patterns = new EnumMap<>(Role.class);
     private final Map<Node, Log> logs = new HashMap<>();
@@ -33,37 +33,37 @@ final class LoggedRoles {
      *
      * @throws IllegalArgumentException if a role name is unknown or a pattern has no {@code term} group
      */
-    LoggedRoles(Map<String, String> byWord) {
-        byWord.forEach((word, pattern) -> {
+    LoggedRoles(Map<String, String> patternsByRole) {
+        patternsByRole.forEach((roleName, pattern) -> {
             Role role = List.of(Role.values()).stream()
-                    .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(word))
+                    .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(roleName))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "roles() has the unknown key " + word + "; use leader, follower or candidate"));
+                            "roles() has the unknown key " + roleName + "; use leader, follower or candidate"));
             if (!pattern.contains("(?<" + TERM + ">")) {
-                throw new IllegalArgumentException(
-                        "the roles() pattern for " + word + " does not capture the term; add the group (?<term>\\d+)");
+                throw new IllegalArgumentException("the roles() pattern for " + roleName
+                        + " does not capture the term; add the group (?<term>\\d+)");
             }
             patterns.put(role, Pattern.compile(pattern));
         });
     }
 
-    boolean none() {
+    boolean isEmpty() {
         return patterns.isEmpty();
     }
 
-    Optional<RoleTaken> in(String logLine) {
+    Optional<RoleChange> parse(String logLine) {
         for (Map.Entry<Role, Pattern> role : patterns.entrySet()) {
             Matcher matcher = role.getValue().matcher(logLine);
             if (matcher.find()) {
-                return Optional.of(new RoleTaken(role.getKey(), Long.parseLong(matcher.group(TERM))));
+                return Optional.of(new RoleChange(role.getKey(), Long.parseLong(matcher.group(TERM))));
             }
         }
         return Optional.empty();
     }
 
     /** Clears the role of a node that is about to restart, so that it counts as leader only after a new election. */
-    synchronized void starts(Node node) {
+    synchronized void onStart(Node node) {
         Log log = logs.get(node);
         if (log != null && environment != null) {
             environment.liveLog(node).ifPresent(log::read);
@@ -75,18 +75,18 @@ final class LoggedRoles {
     synchronized Optional<Node> leader(Environment environment, List<Node> nodes) {
         this.environment = environment;
         Optional<Node> leader = Optional.empty();
-        long highest = -1;
-        for (Node node : none() ? List.<Node>of() : nodes) {
+        long highestTerm = -1;
+        for (Node node : isEmpty() ? List.<Node>of() : nodes) {
             environment
                     .liveLog(node)
                     .ifPresent(log ->
                             logs.computeIfAbsent(node, unread -> new Log()).read(log));
-            RoleTaken last = logs.getOrDefault(node, new Log()).last;
+            RoleChange last = logs.getOrDefault(node, new Log()).last;
             if (last != null
                     && last.role() == Role.LEADER
-                    && last.term() > highest
+                    && last.term() > highestTerm
                     && environment.processes().state(node) != State.DEAD) {
-                highest = last.term();
+                highestTerm = last.term();
                 leader = Optional.of(node);
             }
         }
@@ -96,17 +96,19 @@ final class LoggedRoles {
     /** The read offset and last role of one log, so that long logs are read incrementally. */
     private final class Log {
         private long read;
-        private @Nullable RoleTaken last;
+        private @Nullable RoleChange last;
 
         void read(Path log) {
             try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-                byte[] more = new byte[Math.toIntExact(Math.min(MOST_BYTES, Math.max(0, file.length() - read)))];
+                byte[] bytes = new byte[Math.toIntExact(Math.min(MAX_READ_BYTES, Math.max(0, file.length() - read)))];
                 file.seek(read);
-                file.readFully(more);
-                String text = new String(more, StandardCharsets.ISO_8859_1);
-                int whole = text.lastIndexOf('\n') + 1;
-                text.substring(0, whole).lines().forEach(line -> in(line).ifPresent(taken -> last = taken));
-                read += whole;
+                file.readFully(bytes);
+                String text = new String(bytes, StandardCharsets.ISO_8859_1);
+                int completeLength = text.lastIndexOf('\n') + 1;
+                text.substring(0, completeLength)
+                        .lines()
+                        .forEach(line -> parse(line).ifPresent(roleChange -> last = roleChange));
+                read += completeLength;
             } catch (IOException e) {
                 // The node has written nothing yet.
             }

@@ -1,7 +1,7 @@
 package io.schism.harness.custom;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.ids.UniqueIds;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record NamedWorkload(SessionWorkload original, String prefix) implements DerivedWorkload {
     private static final String TRANSACTION = "txn";
     private static final String COMPARE_AND_SET = "cas";
-    private static final Set<String> ANSWERED = Set.of("read", "generate");
+    private static final Set<String> RETURNS_VALUE = Set.of("read", "generate");
 
     @Override
     public String name() {
@@ -30,7 +30,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(ClusterClient.class);
     }
 
@@ -42,12 +42,12 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
 
     @Override
     public Client client(Session session) {
-        ClusterClient client = session.need(ClusterClient.class);
+        ClusterClient client = session.require(ClusterClient.class);
         return new Client() {
             @Override
             public Outcome invoke(Operation invocation) {
-                return ClientAnswer.of(
-                        client, invocation.f(), arguments(invocation), answer -> outcome(invocation, answer));
+                return ClientOutcomes.of(
+                        client, invocation.f(), arguments(invocation), response -> outcome(invocation, response));
             }
 
             @Override
@@ -63,52 +63,55 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
             return arguments;
         }
         if (invocation.f().equals(TRANSACTION)) {
-            List<Object> steps = new ArrayList<>();
-            steps(invocation).forEach(step -> steps.add(Arrays.asList(step.get(0), prefix + step.get(1), step.get(2))));
-            arguments.add(steps);
+            List<Object> microOperations = new ArrayList<>();
+            microOperations(invocation)
+                    .forEach(
+                            step -> microOperations.add(Arrays.asList(step.get(0), prefix + step.get(1), step.get(2))));
+            arguments.add(microOperations);
             return arguments;
         }
         arguments.add(prefix + invocation.key());
-        if (invocation.value() instanceof List<?> several) {
-            arguments.addAll(several);
+        if (invocation.value() instanceof List<?> values) {
+            arguments.addAll(values);
         } else if (invocation.value() != null) {
             arguments.add(invocation.value());
         }
         return arguments;
     }
 
-    private static List<List<?>> steps(Operation transaction) {
-        List<List<?>> steps = new ArrayList<>();
+    private static List<List<?>> microOperations(Operation transaction) {
+        List<List<?>> microOperations = new ArrayList<>();
         ((List<?>) Objects.requireNonNull(transaction.value(), "transaction"))
-                .forEach(step -> steps.add((List<?>) step));
-        return steps;
+                .forEach(step -> microOperations.add((List<?>) step));
+        return microOperations;
     }
 
-    private static Outcome outcome(Operation invocation, @Nullable Object answer) {
+    private static Outcome outcome(Operation invocation, @Nullable Object response) {
         if (invocation.f().equals(TRANSACTION)) {
-            return Outcome.ok(filled(steps(invocation), answer));
+            return Outcome.ok(withReadResults(microOperations(invocation), response));
         }
         if (invocation.f().equals(COMPARE_AND_SET)) {
-            if (!(answer instanceof Boolean replaced)) {
-                throw new IllegalArgumentException("cas must return true or false, but returned " + answer);
+            if (!(response instanceof Boolean replaced)) {
+                throw new IllegalArgumentException("cas must return true or false, but returned " + response);
             }
             return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
         }
-        return Outcome.ok(ANSWERED.contains(invocation.f()) ? answer : invocation.value());
+        return Outcome.ok(RETURNS_VALUE.contains(invocation.f()) ? response : invocation.value());
     }
 
     /** Returns the transaction with the results of its reads filled in. */
-    private static List<Object> filled(List<List<?>> steps, @Nullable Object answer) {
-        if (!(answer instanceof List<?> found) || found.size() != steps.size()) {
-            throw new IllegalArgumentException("txn must return a list of " + Amounts.count(steps.size(), "element")
-                    + ", one per micro-operation, but returned " + answer);
+    private static List<Object> withReadResults(List<List<?>> microOperations, @Nullable Object response) {
+        if (!(response instanceof List<?> results) || results.size() != microOperations.size()) {
+            throw new IllegalArgumentException(
+                    "txn must return a list of " + Formats.count(microOperations.size(), "element")
+                            + ", one per micro-operation, but returned " + response);
         }
-        List<Object> filled = new ArrayList<>();
-        for (int i = 0; i < steps.size(); i++) {
-            List<?> step = steps.get(i);
+        List<Object> withReadResults = new ArrayList<>();
+        for (int i = 0; i < microOperations.size(); i++) {
+            List<?> step = microOperations.get(i);
             boolean reads = "r".equals(step.get(0));
-            filled.add(Arrays.asList(step.get(0), step.get(1), reads ? found.get(i) : step.get(2)));
+            withReadResults.add(Arrays.asList(step.get(0), step.get(1), reads ? results.get(i) : step.get(2)));
         }
-        return filled;
+        return withReadResults;
     }
 }

@@ -25,10 +25,10 @@ public final class OwnSystems {
      * @throws IllegalArgumentException if the plug-in provides nothing or a class cannot be instantiated
      */
     public static void install(String path) {
-        OwnClasses classes = OwnClasses.of(path);
+        PluginClassLoader classes = PluginClassLoader.of(path);
         try {
-            List<SystemType> systems = in(classes);
-            if (provided(FaultProvider.class, classes).isEmpty() && systems.isEmpty()) {
+            List<SystemType> systems = systemsIn(classes);
+            if (loadServices(FaultProvider.class, classes).isEmpty() && systems.isEmpty()) {
                 throw new IllegalArgumentException(
                         "--plugin (" + path
                                 + ") contains no Cluster class; add a public subclass of ProcessCluster with a no-argument constructor");
@@ -41,14 +41,14 @@ public final class OwnSystems {
         }
     }
 
-    static List<SystemType> in(OwnClasses classes) {
+    static List<SystemType> systemsIn(PluginClassLoader classes) {
         return Stream.concat(
-                        classes.clusters().stream().map(OwnSystems::made).map(OwnSystems::system),
-                        provided(SystemType.class, classes).stream())
+                        classes.clusters().stream().map(OwnSystems::instantiate).map(OwnSystems::system),
+                        loadServices(SystemType.class, classes).stream())
                 .toList();
     }
 
-    private static <T> List<T> provided(Class<T> service, OwnClasses classes) {
+    private static <T> List<T> loadServices(Class<T> service, PluginClassLoader classes) {
         return ServiceLoader.load(service, classes).stream()
                 .filter(provider -> classes.equals(provider.type().getClassLoader()))
                 .map(ServiceLoader.Provider::get)
@@ -58,7 +58,7 @@ public final class OwnSystems {
     private static SystemType system(Cluster cluster) {
         // A long-running cluster still holds the keys of earlier runs.
         String prefix = "run" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
-        return new CustomType(word(cluster.getClass()), cluster, workloads(prefix), false);
+        return new CustomType(systemName(cluster.getClass()), cluster, workloads(prefix), false);
     }
 
     /** Returns the workloads available to user-defined systems, using keys with the given prefix. */
@@ -69,11 +69,11 @@ public final class OwnSystems {
     }
 
     /** Converts a class name such as {@code MyStore} to {@code my-store}. */
-    static String word(Class<?> type) {
+    static String systemName(Class<?> type) {
         return type.getSimpleName().replaceAll("([a-z0-9])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
     }
 
-    private static Cluster made(Class<? extends Cluster> type) {
+    private static Cluster instantiate(Class<? extends Cluster> type) {
         try {
             Constructor<? extends Cluster> constructor = type.getDeclaredConstructor();
             constructor.setAccessible(true);

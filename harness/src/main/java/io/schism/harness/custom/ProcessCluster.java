@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ProcessCluster implements Cluster {
     private volatile @Nullable Environment environment;
-    private volatile Map<String, String> given = Map.of();
+    private volatile Map<String, String> overrides = Map.of();
     /** The client ports of the started nodes, by node name. */
     private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
 
@@ -66,16 +66,16 @@ public abstract class ProcessCluster implements Cluster {
      * @throws IllegalArgumentException if there is no such setting
      */
     public final String setting(String name) {
-        String usual = settings().get(name);
-        if (usual == null) {
+        String defaultValue = settings().get(name);
+        if (defaultValue == null) {
             throw new IllegalArgumentException(
                     "unknown setting " + name + "; declare it with a default value in settings()");
         }
-        return given.getOrDefault(name, usual);
+        return overrides.getOrDefault(name, defaultValue);
     }
 
     final void set(Map<String, String> values) {
-        given = Map.copyOf(values);
+        overrides = Map.copyOf(values);
     }
 
     /** Returns the number of peer ports per node; 1 by default. */
@@ -155,7 +155,7 @@ public abstract class ProcessCluster implements Cluster {
      * without Schism; in a JUnit test it is the test class path.
      */
     protected final String classPath() {
-        return getClass().getClassLoader() instanceof OwnClasses own
+        return getClass().getClassLoader() instanceof PluginClassLoader own
                 ? own.path()
                 : System.getProperty("java.class.path");
     }
@@ -206,8 +206,8 @@ public abstract class ProcessCluster implements Cluster {
     @Override
     public final void stop() {}
 
-    final void runsIn(Environment places) {
-        environment = places;
+    final void attach(Environment runEnvironment) {
+        environment = runEnvironment;
     }
 
     /** Calls {@link #command} and wraps any exception in an {@link EnvironmentException}. */

@@ -1,6 +1,6 @@
 package io.schism.harness.custom;
 
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -27,14 +27,16 @@ public record ProcessNode(
     /** The address to which all ports are bound. */
     public static final String HOST = "127.0.0.1";
 
-    static ProcessNode of(Site site, boolean joins) {
+    static ProcessNode of(NodeConfig site, boolean joins) {
         String name = site.node().name();
         return new ProcessNode(
                 name,
                 Integer.parseInt(name.substring(1)),
                 site.clientPort(),
-                site.peerPorts().stream().map(Site.PeerPort::listens).toList(),
-                site.peerPorts().stream().map(Site.PeerPort::reached).toList(),
+                site.peerPorts().stream().map(NodeConfig.PeerPort::listenPort).toList(),
+                site.peerPorts().stream()
+                        .map(NodeConfig.PeerPort::advertisedPort)
+                        .toList(),
                 Path.of(site.dataDirectory()).toAbsolutePath().toString(),
                 joins);
     }

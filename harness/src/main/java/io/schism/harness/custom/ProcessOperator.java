@@ -1,7 +1,7 @@
 package io.schism.harness.custom;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.CatchUpMembership;
 import io.schism.harness.system.CatchUpMembership.Change;
 import io.schism.harness.system.OperatorClient;
@@ -21,37 +21,37 @@ import java.util.concurrent.Callable;
 /** Performs membership changes and maintenance through the methods of a {@link ProcessCluster}. Thread-safe. */
 final class ProcessOperator
         implements AdminControl,
-                CatchUpMembership.Members<ProcessOperator.Asked>,
-                OperatorClient.QuorumFinder<ProcessOperator.Asked> {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+                CatchUpMembership.MemberApi<ProcessOperator.NodeConnection>,
+                OperatorClient.QuorumFinder<ProcessOperator.NodeConnection> {
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
     /** Allows for a partitioned leader that holds a change until it steps down, after which the new leader is tried. */
-    private static final Duration CHANGE = Duration.ofSeconds(20);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     private final ProcessCluster cluster;
-    private final LeaderAmong leaders;
+    private final LeaderFinder leaders;
     private final Set<Node> joining;
-    private final OperatorClient<Asked> operator;
+    private final OperatorClient<NodeConnection> operator;
 
     /**
      * @param joining the nodes that join instead of bootstrapping on their next start; membership changes add to it
      */
-    ProcessOperator(ProcessCluster cluster, LeaderAmong leaders, Set<Node> joining, Environment environment) {
+    ProcessOperator(ProcessCluster cluster, LeaderFinder leaders, Set<Node> joining, Environment environment) {
         this.cluster = cluster;
         this.leaders = leaders;
         this.joining = joining;
-        this.operator = new OperatorClient<>(environment, Asked::new, this);
+        this.operator = new OperatorClient<>(environment, NodeConnection::new, this);
     }
 
     /** Finds the leader among the given nodes. */
     @FunctionalInterface
-    interface LeaderAmong {
+    interface LeaderFinder {
         Optional<Node> of(List<Node> nodes);
     }
 
     /** A node and the timeout for calls to it. */
-    record Asked(Node node, Duration deadline) implements OperatorClient.Connection {
-        <T> T answer(Callable<T> question) {
-            return CustomNodes.ask(question, deadline);
+    record NodeConnection(Node node, Duration deadline) implements OperatorClient.Connection {
+        <T> T call(Callable<T> callable) {
+            return CustomNodes.call(callable, deadline);
         }
 
         @Override
@@ -59,35 +59,35 @@ final class ProcessOperator
     }
 
     MembershipControl membership() {
-        return new CatchUpMembership<>(operator, this, CHANGE, joining);
+        return new CatchUpMembership<>(operator, this, CHANGE_TIMEOUT, joining);
     }
 
     @Override
-    public Optional<Node> find(OperatorClient<Asked> asking, Node avoided) {
-        return leaders.of(asking.sites().stream().map(Site::node).toList());
+    public Optional<Node> find(OperatorClient<NodeConnection> client, Node avoided) {
+        return leaders.of(client.sites().stream().map(NodeConfig::node).toList());
     }
 
     @Override
-    public String nobody() {
+    public String noQuorumMessage() {
         return "no node reports itself as leader";
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return CustomFaults.missing(cluster, true, "members", "changeMembers");
     }
 
     @Override
-    public List<Node> known(Asked node) {
-        return node.answer(() -> cluster.members(node.node().name())).stream()
-                .map(this::at)
+    public List<Node> listMembers(NodeConnection node) {
+        return node.call(() -> cluster.members(node.node().name())).stream()
+                .map(this::nodeAt)
                 .toList();
     }
 
-    private Node at(String address) {
+    private Node nodeAt(String address) {
         return operator.sites().stream()
                 .filter(site -> process(site).reachedAt().equals(address))
-                .map(Site::node)
+                .map(NodeConfig::node)
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
                         Kind.OTHER,
@@ -95,37 +95,37 @@ final class ProcessOperator
                         null));
     }
 
-    private ProcessNode process(Site site) {
+    private ProcessNode process(NodeConfig site) {
         return ProcessNode.of(site, joining.contains(site.node()));
     }
 
     @Override
-    public void change(Asked leader, Change change) {
-        List<Node> members = new ArrayList<>(known(leader));
+    public void change(NodeConnection leader, Change change) {
+        List<Node> members = new ArrayList<>(listMembers(leader));
         change.leaves().ifPresent(members::remove);
-        change.joins().map(Site::node).ifPresent(members::add);
-        List<ProcessNode> wanted =
+        change.joins().map(NodeConfig::node).ifPresent(members::add);
+        List<ProcessNode> newMembers =
                 members.stream().map(operator::site).map(this::process).toList();
-        var unused = CustomNodes.ask(
+        var unused = CustomNodes.call(
                 () -> {
-                    cluster.changeMembers(leader.node().name(), wanted);
+                    cluster.changeMembers(leader.node().name(), newMembers);
                     return true;
                 },
-                CHANGE);
+                CHANGE_TIMEOUT);
     }
 
     @Override
-    public boolean runs(Node node, Asked connection) {
-        return connection.answer(() -> cluster.accepts(node.name()));
+    public boolean isRunning(Node node, NodeConnection connection) {
+        return connection.call(() -> cluster.accepts(node.name()));
     }
 
     @Override
-    public boolean serves(Node node, Asked connection) {
-        return connection.answer(() -> cluster.ready(node.name()));
+    public boolean isServing(Node node, NodeConnection connection) {
+        return connection.call(() -> cluster.ready(node.name()));
     }
 
     @Override
-    public Optional<String> refusal(Action action) {
+    public Optional<String> unsupportedReason(Action action) {
         return action == Action.SNAPSHOT
                 ? CustomFaults.missing(cluster, false, "takeSnapshot")
                 : Optional.of("user-defined systems support only snapshot maintenance; use maintenance:snapshot");
@@ -133,21 +133,21 @@ final class ProcessOperator
 
     @Override
     public String perform(Action action, Node node) {
-        return operator.ask(node, action.word(), asked -> asked.answer(() -> cluster.takeSnapshot(node.name())));
+        return operator.call(node, action.id(), connection -> connection.call(() -> cluster.takeSnapshot(node.name())));
     }
 
     @Override
-    public Optional<String> transferRefusal() {
+    public Optional<String> transferUnsupportedReason() {
         return CustomFaults.missing(cluster, true, "transferLeadership");
     }
 
     @Override
     public void transferLeadership(Node to) {
-        var unused = operator.agree("transfer leadership to " + to, PATIENCE, leader -> {
+        var unused = operator.callWithQuorum("transfer leadership to " + to, TRANSFER_TIMEOUT, leader -> {
             if (leader.node().equals(to)) {
                 throw new FaultException(to + " is already the leader");
             }
-            return leader.answer(() -> {
+            return leader.call(() -> {
                 cluster.transferLeadership(leader.node().name(), process(operator.site(to)));
                 return true;
             });

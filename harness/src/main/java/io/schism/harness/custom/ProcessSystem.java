@@ -2,9 +2,9 @@ package io.schism.harness.custom;
 
 import io.schism.harness.disk.DataFiles;
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Launch;
-import io.schism.harness.environment.Site;
-import io.schism.harness.system.AbilitySession;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.system.CompositeSession;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
@@ -52,21 +52,21 @@ final class ProcessSystem implements ClusterSystem {
     }
 
     @Override
-    public Launch launch(Site site, List<Site> all) {
+    public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         List<ProcessNode> nodes = all.stream().map(this::process).toList();
         ProcessNode node = process(site);
-        roles.starts(site.node());
-        return new Launch(cluster.commandLine(node, nodes), cluster.environment(node));
+        roles.onStart(site.node());
+        return new LaunchSpec(cluster.commandLine(node, nodes), cluster.environment(node));
     }
 
-    private ProcessNode process(Site site) {
+    private ProcessNode process(NodeConfig site) {
         return ProcessNode.of(site, joining.contains(site.node()));
     }
 
     /** Also passes the environment to the cluster, because the health check is the first call of each run. */
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
-        cluster.runsIn(environment);
+        cluster.attach(environment);
         return ClusterSystem.super.healthy(environment, node, deadline);
     }
 
@@ -77,20 +77,20 @@ final class ProcessSystem implements ClusterSystem {
     }
 
     private Optional<Node> leader(Environment environment, List<Node> nodes, Duration deadline) {
-        return named(nodes, deadline).or(() -> roles.leader(environment, nodes));
+        return reportedLeader(nodes, deadline).or(() -> roles.leader(environment, nodes));
     }
 
     @Override
     public boolean knowsLeader() {
-        return !roles.none()
+        return !roles.isEmpty()
                 || CustomNodes.answer(cluster::leader, Duration.ofSeconds(1))
                         .flatMap(leader -> leader)
                         .isPresent();
     }
 
     @Override
-    public Optional<RoleTaken> roleTaken(String logLine) {
-        return roles.in(logLine);
+    public Optional<RoleChange> parseRoleChange(String logLine) {
+        return roles.parse(logLine);
     }
 
     @Override
@@ -106,39 +106,42 @@ final class ProcessSystem implements ClusterSystem {
     private ProcessOperator operator(Environment environment) {
         return operators.computeIfAbsent(
                 environment,
-                where -> new ProcessOperator(
-                        cluster, nodes -> leader(where, nodes, Duration.ofSeconds(1)), joining, where));
+                runEnvironment -> new ProcessOperator(
+                        cluster,
+                        nodes -> leader(runEnvironment, nodes, Duration.ofSeconds(1)),
+                        joining,
+                        runEnvironment));
     }
 
     @Override
-    public Set<Class<?>> abilities() {
+    public Set<Class<?>> capabilities() {
         return CustomFaults.missing(cluster, false, "copy").isPresent()
-                ? ClusterSystem.super.abilities()
+                ? ClusterSystem.super.capabilities()
                 : Set.of(ClusterClient.class, Replica.class);
     }
 
     @Override
-    public Session look(Environment environment, Node node, Duration callDeadline) {
-        return new AbilitySession(() -> {}, new CopyOfNode(node, callDeadline));
+    public Session inspect(Environment environment, Node node, Duration callDeadline) {
+        return new CompositeSession(() -> {}, new NodeReplica(node, callDeadline));
     }
 
     /** Reads a replica's state through {@link ProcessCluster#copy}. */
-    private final class CopyOfNode implements Replica {
+    private final class NodeReplica implements Replica {
         private final Node node;
         private final Duration deadline;
 
-        CopyOfNode(Node node, Duration deadline) {
+        NodeReplica(Node node, Duration deadline) {
             this.node = node;
             this.deadline = deadline;
         }
 
         private ProcessCluster.Copy copy() {
-            return CustomNodes.ask(() -> cluster.copy(node.name()), deadline);
+            return CustomNodes.call(() -> cluster.copy(node.name()), deadline);
         }
 
         @Override
-        public Standing standing() {
-            return Standing.ofCopy(node.name(), copy().position());
+        public NodeStatus status() {
+            return NodeStatus.ofRevision(node.name(), copy().position());
         }
 
         @Override

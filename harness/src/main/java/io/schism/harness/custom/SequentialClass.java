@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * published; the next state is built by replaying all changes on a new instance.
  */
 final class SequentialClass implements Model {
-    private static final Set<Class<?>> ARGUMENTS = Set.of(long.class, int.class, boolean.class, String.class);
+    private static final Set<Class<?>> PARAMETER_TYPES = Set.of(long.class, int.class, boolean.class, String.class);
 
     private final Class<?> type;
     private final Constructor<?> constructor;
@@ -43,7 +43,7 @@ final class SequentialClass implements Model {
                             + " must have a no-argument constructor, and must be static if it is a nested class",
                     e);
         }
-        if (lacks("equals", Object.class) || lacks("hashCode")) {
+        if (inheritsFromObject("equals", Object.class) || inheritsFromObject("hashCode")) {
             throw new IllegalArgumentException(type.getSimpleName()
                     + " must override equals and hashCode, which the checker uses to compare states");
         }
@@ -60,7 +60,7 @@ final class SequentialClass implements Model {
         for (Method method : methods) {
             method.setAccessible(true);
             for (Class<?> argument : method.getParameterTypes()) {
-                if (!ARGUMENTS.contains(argument)) {
+                if (!PARAMETER_TYPES.contains(argument)) {
                     throw new IllegalArgumentException(type.getSimpleName() + "." + method.getName() + " takes a "
                             + argument.getSimpleName() + "; parameters must be long, int, boolean or String");
                 }
@@ -69,7 +69,7 @@ final class SequentialClass implements Model {
     }
 
     /** Checks whether the class inherits the method from {@link Object} without overriding it. */
-    private boolean lacks(String method, Class<?>... arguments) {
+    private boolean inheritsFromObject(String method, Class<?>... arguments) {
         try {
             return type.getMethod(method, arguments).getDeclaringClass() == Object.class;
         } catch (NoSuchMethodException e) {
@@ -93,11 +93,11 @@ final class SequentialClass implements Model {
             throw new NotInModelException(
                     name() + " does not accept an initial value; its constructor defines the initial state");
         }
-        return new State(List.of(), made());
+        return new State(List.of(), newInstance());
     }
 
     @Override
-    public Action understand(Call call) {
+    public Action toAction(Call call) {
         Method method = methods.stream()
                 .filter(each -> each.getName().equals(call.f()))
                 .findFirst()
@@ -107,11 +107,11 @@ final class SequentialClass implements Model {
     }
 
     @Override
-    public Object show(Object state) {
+    public Object toJson(Object state) {
         return String.valueOf(((State) state).object());
     }
 
-    private Object made() {
+    private Object newInstance() {
         try {
             return constructor.newInstance();
         } catch (ReflectiveOperationException e) {
@@ -141,21 +141,21 @@ final class SequentialClass implements Model {
             SequentialClass model,
             Method method,
             List<?> arguments,
-            boolean answered,
-            @Nullable Object answer) implements Action {
+            boolean completed,
+            @Nullable Object response) implements Action {
         @Override
         public List<Object> after(Object before) {
             State state = (State) before;
-            Object next = model.made();
+            Object next = model.newInstance();
             try {
                 for (Step change : state.changes()) {
-                    change.applied(next);
+                    change.applyTo(next);
                 }
-                Object given = ClientAnswer.plain(applied(next));
-                if (answered && !Objects.equals(given, answer)) {
+                Object expected = ClientOutcomes.normalize(applyTo(next));
+                if (completed && !Objects.equals(expected, response)) {
                     return List.of();
                 }
-            } catch (InvocationTargetException refused) {
+            } catch (InvocationTargetException thrown) {
                 return List.of(); // the call throws in this state, so it cannot have succeeded
             }
             if (next.equals(state.object())) {
@@ -166,7 +166,7 @@ final class SequentialClass implements Model {
             return List.of(new State(List.copyOf(changes), next));
         }
 
-        private @Nullable Object applied(Object object) throws InvocationTargetException {
+        private @Nullable Object applyTo(Object object) throws InvocationTargetException {
             Object[] values = new Object[arguments.size()];
             for (int i = 0; i < values.length; i++) {
                 Object value = arguments.get(i);

@@ -42,7 +42,7 @@ record SequentialWorkload(SequentialClass model, String prefix) implements Sessi
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(ClusterClient.class);
     }
 
@@ -78,15 +78,15 @@ record SequentialWorkload(SequentialClass model, String prefix) implements Sessi
 
     @Override
     public Client client(Session session) {
-        ClusterClient client = session.need(ClusterClient.class);
+        ClusterClient client = session.require(ClusterClient.class);
         return new Client() {
             @Override
             public Outcome invoke(Operation invocation) {
                 List<Object> arguments = new ArrayList<>(List.of(prefix + invocation.key()));
-                if (invocation.value() instanceof List<?> given) {
-                    arguments.addAll(given);
+                if (invocation.value() instanceof List<?> values) {
+                    arguments.addAll(values);
                 }
-                return ClientAnswer.of(client, invocation.f(), arguments, Outcome::ok);
+                return ClientOutcomes.of(client, invocation.f(), arguments, Outcome::ok);
             }
 
             @Override

@@ -6,7 +6,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.lessons.Phrases.Phrase;
 import io.schism.results.RunRecord;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import io.schism.results.timeline.EvidenceCalls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,8 +37,8 @@ final class Counterexample {
         return parts(run.result())
                 .filter(part -> part.verdict() == Verdict.INVALID)
                 .flatMap(part -> part.evidence().stream())
-                .map(evidence -> new Counterexample(run, evidence).told())
-                .filter(story -> !story.isEmpty())
+                .map(evidence -> new Counterexample(run, evidence).describe())
+                .filter(timeline -> !timeline.isEmpty())
                 .min(Comparator.comparingInt(List::size))
                 .orElse(List.of(Phrase.of("saw.reason", reason)));
     }
@@ -47,25 +47,25 @@ final class Counterexample {
         return result == null ? Stream.empty() : result.parts().isEmpty() ? Stream.of(result) : result.parts().stream();
     }
 
-    private List<Phrase> told() {
+    private List<Phrase> describe() {
         return switch (evidence.title()) {
             case "stale", "lost" ->
-                missing(Objects.requireNonNull(evidence.details().get("element")));
-            case "nonlinearizable" -> olderVersion();
-            case "duplicate-elements" -> addedTwice();
+                missingElement(Objects.requireNonNull(evidence.details().get("element")));
+            case "nonlinearizable" -> staleRead();
+            case "duplicate-elements" -> duplicateAppend();
             case "wrong-total" -> wrongTotal();
-            case "lock-held-twice" -> heldByTwo();
+            case "lock-held-twice" -> lockHeldTwice();
             case "stale-token-accepted" -> staleToken();
             default -> List.of();
         };
     }
 
     /** Describes an acknowledged add and a later read that lacks the element. */
-    private List<Phrase> missing(Object element) {
-        Optional<RecordedCall> added = calls.stream()
+    private List<Phrase> missingElement(Object element) {
+        Optional<RecordedCall> acknowledgedAdd = calls.stream()
                 .filter(call -> call.invocation().f().equals("add") && call.outcome() == Operation.Type.OK)
                 .findFirst();
-        Optional<RecordedCall> read = added.flatMap(add -> calls.stream()
+        Optional<RecordedCall> read = acknowledgedAdd.flatMap(add -> calls.stream()
                 .filter(call -> call.invocation().f().equals("read") && call.outcome() == Operation.Type.OK)
                 .filter(call -> call.invocation().time() > end(add))
                 .filter(call -> Objects.requireNonNull(call.completion()).value() instanceof Collection<?> elements
@@ -75,7 +75,12 @@ final class Counterexample {
             return List.of();
         }
         return List.of(
-                Phrase.of("saw.added", at(end(added.get())), client(added.get()), element, node(added.get())),
+                Phrase.of(
+                        "saw.added",
+                        at(end(acknowledgedAdd.get())),
+                        client(acknowledgedAdd.get()),
+                        element,
+                        node(acknowledgedAdd.get())),
                 Phrase.of(
                         "saw.missing",
                         at(read.get().invocation().time()),
@@ -88,25 +93,25 @@ final class Counterexample {
      * Describes a stale read: one that returned an older version than a write acknowledged before the read began.
      * Requires responses that include a version.
      */
-    private List<Phrase> olderVersion() {
-        List<RecordedCall> answered = RecordedCall.of(run.history()).stream()
+    private List<Phrase> staleRead() {
+        List<RecordedCall> versionedCalls = RecordedCall.of(run.history()).stream()
                 .filter(call -> call.outcome() == Operation.Type.OK && version(call) >= 0)
                 .toList();
-        List<RecordedCall> writes = answered.stream()
+        List<RecordedCall> writes = versionedCalls.stream()
                 .filter(call -> !call.invocation().f().equals("read"))
                 .toList();
-        return answered.stream()
+        return versionedCalls.stream()
                 .filter(call -> call.invocation().f().equals("read"))
                 .flatMap(read -> writes.stream()
                         .filter(write -> isOlder(read, write))
                         .min(Comparator.comparingLong(Counterexample::end))
                         .map(write -> List.of(
-                                versioned("saw.written", end(write), write),
-                                versioned("saw.older", read.invocation().time(), read)))
+                                versionPhrase("saw.written", end(write), write),
+                                versionPhrase("saw.older", read.invocation().time(), read)))
                         .stream())
                 // Prefer a read of a written version. Version 0 (never written) is a less instructive example.
                 .min(Comparator.comparing(
-                        story -> story.get(1).arguments().get(4).equals(0L)))
+                        timeline -> timeline.get(1).arguments().get(4).equals(0L)))
                 .orElse(List.of());
     }
 
@@ -117,7 +122,7 @@ final class Counterexample {
                 && version(write) > version(read);
     }
 
-    private Phrase versioned(String key, long time, RecordedCall call) {
+    private Phrase versionPhrase(String key, long time, RecordedCall call) {
         Object note = Objects.requireNonNull(call.invocation().key());
         return Phrase.of(key, at(time), client(call), note, node(call), version(call));
     }
@@ -133,23 +138,23 @@ final class Counterexample {
     }
 
     /** Describes an element that was appended once during a fault and later appears twice in its list. */
-    private List<Phrase> addedTwice() {
+    private List<Phrase> duplicateAppend() {
         List<RecordedCall> all = RecordedCall.of(run.history());
         for (RecordedCall append : all) {
-            long asked = append.invocation().time();
-            boolean hit = run.faults().stream()
+            long invokedAt = append.invocation().time();
+            boolean duringFault = run.faults().stream()
                     .anyMatch(fault -> fault.begun() != null
-                            && asked > fault.begun()
-                            && (fault.healed() == null || asked < fault.healed()));
-            for (Object step : hit ? steps(append.invocation().value()) : List.of()) {
+                            && invokedAt > fault.begun()
+                            && (fault.healed() == null || invokedAt < fault.healed()));
+            for (Object step : duringFault ? steps(append.invocation().value()) : List.of()) {
                 if (step instanceof List<?> parts && parts.size() == 3 && "append".equals(parts.get(0))) {
                     Optional<RecordedCall> read = all.stream()
-                            .filter(call -> end(call) > asked && hasTwice(call, parts.get(1), parts.get(2)))
+                            .filter(call -> end(call) > invokedAt && hasTwice(call, parts.get(1), parts.get(2)))
                             .findFirst();
                     if (read.isPresent()) {
                         Object line = parts.get(2);
                         return List.of(
-                                Phrase.of("saw.appended", at(asked), client(append), line),
+                                Phrase.of("saw.appended", at(invokedAt), client(append), line),
                                 Phrase.of("saw.twice", at(end(read.get())), client(read.get()), line));
                     }
                 }
@@ -188,31 +193,35 @@ final class Counterexample {
                 .orElse(List.of());
     }
 
-    private List<Phrase> heldByTwo() {
-        List<RecordedCall> taken = calls.stream()
+    private List<Phrase> lockHeldTwice() {
+        List<RecordedCall> acquisitions = calls.stream()
                 .filter(call -> call.invocation().f().equals("acquire") && call.outcome() == Operation.Type.OK)
                 .sorted(Comparator.comparingLong(Counterexample::end))
                 .toList();
-        if (taken.size() < 2) {
+        if (acquisitions.size() < 2) {
             return List.of();
         }
         return List.of(
-                Phrase.of("saw.locked", at(end(taken.get(0))), client(taken.get(0))),
-                Phrase.of("saw.locked-too", at(end(taken.get(1))), client(taken.get(1)), client(taken.get(0))));
+                Phrase.of("saw.locked", at(end(acquisitions.get(0))), client(acquisitions.get(0))),
+                Phrase.of(
+                        "saw.locked-too",
+                        at(end(acquisitions.get(1))),
+                        client(acquisitions.get(1)),
+                        client(acquisitions.get(0))));
     }
 
     private List<Phrase> staleToken() {
-        List<Phrase> story = new ArrayList<>();
+        List<Phrase> timeline = new ArrayList<>();
         for (RecordedCall call : calls) {
-            if (call.completion() != null && call.completion().value() instanceof Map<?, ?> answer) {
-                story.add(Phrase.of(
-                        story.isEmpty() ? "saw.used" : "saw.used-late",
+            if (call.completion() != null && call.completion().value() instanceof Map<?, ?> response) {
+                timeline.add(Phrase.of(
+                        timeline.isEmpty() ? "saw.used" : "saw.used-late",
                         at(end(call)),
                         client(call),
-                        Objects.requireNonNull(answer.get("token"))));
+                        Objects.requireNonNull(response.get("token"))));
             }
         }
-        return story.size() == 2 ? story : List.of();
+        return timeline.size() == 2 ? timeline : List.of();
     }
 
     private static int client(RecordedCall call) {

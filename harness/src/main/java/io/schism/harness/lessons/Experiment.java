@@ -24,29 +24,29 @@ public sealed interface Experiment {
         /** The leader changes repeatedly. */
         MANY_LEADERS,
         /** The run was inconclusive and may be retried. */
-        NOTHING
+        INCONCLUSIVE
     }
 
     /**
      * A run on real servers.
      *
      * @param arguments the arguments of {@code ./schism test}, without the seed and the run directory
-     * @param sign the event that must occur for a valid run to be conclusive
+     * @param requiredEvent the event that must occur for a valid run to be conclusive
      */
-    record OnServers(String arguments, Sign sign, Outcome expected) implements Experiment {}
+    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {}
 
     /** An event that shows that a run exercised the behavior in question. */
-    enum Sign {
+    enum RequiredEvent {
         /** All faults were verified. No other event is required. */
         FAULTS,
         /** A leader was elected while a fault was active. */
         NEW_LEADER,
         /** A write was rejected with a conflict. */
-        REFUSAL,
+        CONFLICT,
         /** A request had an indeterminate outcome. */
-        SILENCE,
+        TIMEOUT,
         /** A client asked for changes that had been compacted. */
-        GAP
+        COMPACTION
     }
 
     /**
@@ -80,8 +80,8 @@ public sealed interface Experiment {
      *
      * @param requests each {@code CLIENT write VALUE FROM-TO} or {@code CLIENT read VALUE FROM-TO}
      */
-    record Written(List<String> requests, Outcome expected) implements Experiment {
-        public Written {
+    record HandWritten(List<String> requests, Outcome expected) implements Experiment {
+        public HandWritten {
             requests = List.copyOf(requests);
         }
     }

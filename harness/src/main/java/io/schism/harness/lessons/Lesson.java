@@ -19,18 +19,18 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
         String name();
 
         /** Returns the letter of the correct choice. */
-        char right();
+        char correctChoice();
     }
 
     /** A scene in which the learner predicts the outcome of an experiment. */
-    public record Prediction(String name, char right, Experiment experiment) implements Scene {}
+    public record Prediction(String name, char correctChoice, Experiment experiment) implements Scene {}
 
     /**
      * A scene in which the learner chooses a fix, and the experiment is repeated with that fix.
      *
      * @param changes the experiment for each choice, in letter order
      */
-    public record Remedy(String name, char right, List<Experiment> changes) implements Scene {
+    public record Remedy(String name, char correctChoice, List<Experiment> changes) implements Scene {
         public Remedy {
             changes = List.copyOf(changes);
         }

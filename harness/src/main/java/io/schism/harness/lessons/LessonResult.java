@@ -9,16 +9,16 @@ import java.util.Optional;
 /**
  * The result of an experiment. Immutable.
  *
- * @param story the observed events in chronological order, one sentence each
+ * @param timeline the observed events in chronological order, one sentence each
  * @param report the HTML report of the run, if any
  */
-public record LessonResult(Outcome outcome, List<Phrase> story, Optional<Path> report) {
+public record LessonResult(Outcome outcome, List<Phrase> timeline, Optional<Path> report) {
     public LessonResult {
-        story = List.copyOf(story);
+        timeline = List.copyOf(timeline);
     }
 
     /** Creates a result without a report. */
-    static LessonResult of(Outcome outcome, List<Phrase> story) {
-        return new LessonResult(outcome, story, Optional.empty());
+    static LessonResult of(Outcome outcome, List<Phrase> timeline) {
+        return new LessonResult(outcome, timeline, Optional.empty());
     }
 }

@@ -53,19 +53,19 @@ public final class Phrases {
 
     /** Returns these texts plus those of the given lesson. */
     public Phrases of(Lesson lesson) {
-        Map<String, String> both = new LinkedHashMap<>(texts);
-        both.putAll(read(language, Integer.toString(lesson.number())));
-        return new Phrases(language, both);
+        Map<String, String> mergedTexts = new LinkedHashMap<>(texts);
+        mergedTexts.putAll(read(language, Integer.toString(lesson.number())));
+        return new Phrases(language, mergedTexts);
     }
 
     private static Map<String, String> read(String language, String name) {
         String file = language + "/" + name + ".txt";
-        try (InputStream found = Phrases.class.getResourceAsStream(file)) {
-            if (found == null) {
+        try (InputStream source = Phrases.class.getResourceAsStream(file)) {
+            if (source == null) {
                 throw new IllegalArgumentException(
                         "lesson text " + file + " not found; the supported languages are " + LANGUAGES);
             }
-            String text = new String(found.readAllBytes(), StandardCharsets.UTF_8);
+            String text = new String(source.readAllBytes(), StandardCharsets.UTF_8);
             Map<String, String> texts = new LinkedHashMap<>();
             Matcher key = KEY.matcher(text);
             for (boolean more = key.find(); more; ) {
@@ -102,19 +102,19 @@ public final class Phrases {
      *
      * @throws IllegalArgumentException if the key is unknown
      */
-    public String say(String key, Object... arguments) {
-        return say(Phrase.of(key, arguments));
+    public String format(String key, Object... arguments) {
+        return format(Phrase.of(key, arguments));
     }
 
     /** Returns the text of a phrase with its placeholders replaced. */
-    public String say(Phrase phrase) {
+    public String format(Phrase phrase) {
         String text = texts.get(phrase.key);
         if (text == null) {
             throw new IllegalArgumentException("missing lesson text [" + phrase.key + "] for language " + language);
         }
         return ARGUMENT.matcher(text).replaceAll(placeholder -> {
             Object argument = phrase.arguments.get(Integer.parseInt(placeholder.group(1)));
-            return Matcher.quoteReplacement(argument instanceof Phrase inner ? say(inner) : argument.toString());
+            return Matcher.quoteReplacement(argument instanceof Phrase inner ? format(inner) : argument.toString());
         });
     }
 }

@@ -15,12 +15,12 @@ public final class Scores {
     private static final TypeReference<TreeMap<Integer, Integer>> POINTS = new TypeReference<>() {};
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final Path folder;
+    private final Path directory;
     private final Path file;
 
-    private Scores(Path folder) {
-        this.folder = folder;
-        this.file = folder.resolve("learn.json");
+    private Scores(Path directory) {
+        this.directory = directory;
+        this.file = directory.resolve("learn.json");
     }
 
     /**
@@ -42,7 +42,7 @@ public final class Scores {
         Map<Integer, Integer> all = all();
         all.merge(lesson.number(), points, Math::max);
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.writeString(file, JSON.writeValueAsString(all) + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot save the score to " + file, e);
@@ -53,16 +53,16 @@ public final class Scores {
     public void reset() {
         try {
             Files.deleteIfExists(file);
-            if (Files.isDirectory(folder) && isEmpty(folder)) {
-                Files.delete(folder);
+            if (Files.isDirectory(directory) && isEmpty(directory)) {
+                Files.delete(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + file, e);
         }
     }
 
-    private static boolean isEmpty(Path folder) throws IOException {
-        try (var entries = Files.list(folder)) {
+    private static boolean isEmpty(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
             return entries.findAny().isEmpty();
         }
     }

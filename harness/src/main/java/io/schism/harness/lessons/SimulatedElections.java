@@ -16,14 +16,14 @@ import java.util.Set;
 /** Runs a {@link Simulated} experiment deterministically, in virtual time. */
 final class SimulatedElections {
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
-    private static final Duration BEFORE = Duration.ofSeconds(1);
-    private static final Duration AFTER = Duration.ofSeconds(12);
+    private static final Duration WARM_UP = Duration.ofSeconds(1);
+    private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
 
     /** Clients write continuously, so an available cluster always has a recent successful write. */
-    private static final Duration JUST_NOW = Duration.ofSeconds(2);
+    private static final Duration RECENT_WINDOW = Duration.ofSeconds(2);
 
-    private static final int MOST_LINES = 7;
-    private static final Set<Kind> TOLD = Set.of(Kind.STANDS, Kind.LEADS, Kind.STEPS_DOWN);
+    private static final int MAX_LINES = 7;
+    private static final Set<Kind> DISPLAYED_KINDS = Set.of(Kind.STANDS, Kind.LEADS, Kind.STEPS_DOWN);
 
     private final List<Step> steps = new ArrayList<>();
 
@@ -36,37 +36,38 @@ final class SimulatedElections {
                 .withPreVote(experiment.preVote());
         Simulation simulation = new Simulation(model, 1, steps::add);
         simulation.lead(0);
-        simulation.run(BEFORE);
+        simulation.run(WARM_UP);
         steps.clear();
         for (String link : experiment.cut()) {
             simulation.cut(link.charAt(0) - '1', link.charAt(2) - '1');
         }
-        simulation.run(AFTER);
+        simulation.run(OBSERVATION_TIME);
         long end = simulation.time().toNanos();
-        boolean served = steps.stream()
+        boolean available = steps.stream()
                 .anyMatch(step -> (step.kind() == Kind.SERVES || step.kind() == Kind.WRITES)
-                        && step.nanos() > end - JUST_NOW.toNanos());
+                        && step.nanos() > end - RECENT_WINDOW.toNanos());
         long leaders = steps.stream().filter(step -> step.kind() == Kind.LEADS).count();
         Outcome outcome = leaders > 2
                 ? Outcome.MANY_LEADERS
-                : !served ? Outcome.UNAVAILABLE : leaders == 0 ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
-        return LessonResult.of(outcome, story(leaders));
+                : !available ? Outcome.UNAVAILABLE : leaders == 0 ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
+        return LessonResult.of(outcome, timeline(leaders));
     }
 
-    private List<Phrase> story(long leaders) {
-        List<Step> told =
-                steps.stream().filter(step -> TOLD.contains(step.kind())).toList();
-        List<Phrase> story = new ArrayList<>();
-        for (Step step : told.subList(0, Math.min(MOST_LINES, told.size()))) {
-            story.add(Phrase.of(
+    private List<Phrase> timeline(long leaders) {
+        List<Step> displayedSteps = steps.stream()
+                .filter(step -> DISPLAYED_KINDS.contains(step.kind()))
+                .toList();
+        List<Phrase> timeline = new ArrayList<>();
+        for (Step step : displayedSteps.subList(0, Math.min(MAX_LINES, displayedSteps.size()))) {
+            timeline.add(Phrase.of(
                     "step." + step.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                     Counterexample.at(step.nanos()),
                     "n" + (step.node() + 1),
                     step.term()));
         }
-        if (told.size() > MOST_LINES) {
-            story.add(Phrase.of("step.more", AFTER.toSeconds(), leaders));
+        if (displayedSteps.size() > MAX_LINES) {
+            timeline.add(Phrase.of("step.more", OBSERVATION_TIME.toSeconds(), leaders));
         }
-        return story;
+        return timeline;
     }
 }

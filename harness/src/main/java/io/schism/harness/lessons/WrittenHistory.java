@@ -6,26 +6,26 @@ import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.harness.lessons.Experiment.HandWritten;
 import io.schism.harness.lessons.Experiment.Outcome;
-import io.schism.harness.lessons.Experiment.Written;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the history of a {@link Written} experiment for linearizability. */
+/** Checks the history of a {@link HandWritten} experiment for linearizability. */
 final class WrittenHistory {
     private WrittenHistory() {}
 
-    static LessonResult of(Written experiment) {
+    static LessonResult of(HandWritten experiment) {
         List<Operation> operations = new ArrayList<>();
         for (String request : experiment.requests()) {
-            String[] words = request.split("[ -]");
-            int client = Integer.parseInt(words[0]);
-            Long value = Long.valueOf(words[2]);
-            boolean reads = words[1].equals("read");
-            operations.add(operation(words[3], client, Operation.Type.INVOKE, words[1], reads ? null : value));
-            operations.add(operation(words[4], client, Operation.Type.OK, words[1], value));
+            String[] tokens = request.split("[ -]");
+            int client = Integer.parseInt(tokens[0]);
+            Long value = Long.valueOf(tokens[2]);
+            boolean isRead = tokens[1].equals("read");
+            operations.add(operation(tokens[3], client, Operation.Type.INVOKE, tokens[1], isRead ? null : value));
+            operations.add(operation(tokens[4], client, Operation.Type.OK, tokens[1], value));
         }
         operations.sort(Comparator.comparingLong(Operation::time));
         List<Operation> numbered = new ArrayList<>();
@@ -40,7 +40,7 @@ final class WrittenHistory {
                 switch (verdict) {
                     case VALID -> Outcome.VALID;
                     case INVALID -> Outcome.INVALID;
-                    case UNKNOWN -> Outcome.NOTHING;
+                    case UNKNOWN -> Outcome.INCONCLUSIVE;
                 },
                 List.of());
     }

@@ -1,6 +1,6 @@
 /**
- * Interactive lessons on real clusters. {@link io.schism.harness.lessons.LessonBook} lists them and
- * {@link io.schism.harness.lessons.Play} plays one. The texts are in this package's resources, one directory per
+ * Interactive lessons on real clusters. {@link io.schism.harness.lessons.LessonCatalog} lists them and
+ * {@link io.schism.harness.lessons.Playthrough} plays one. The texts are in this package's resources, one directory per
  * language.
  */
 @NullMarked

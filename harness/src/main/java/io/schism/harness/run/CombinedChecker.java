@@ -34,31 +34,33 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
     }
 
     @Override
-    public CheckResult check(History whole, Budget budget) {
-        OptionalLong spoilt = spoiltSince(whole);
-        History history = spoilt.isEmpty() ? whole : before(whole, spoilt.getAsLong());
-        Set<String> judged = checkers.stream().map(Checker::name).collect(Collectors.toSet());
-        List<CheckResult> others = findings.stream()
-                .filter(finding -> !judged.contains(finding.checker()))
+    public CheckResult check(History fullHistory, Budget budget) {
+        OptionalLong cutoff = cutoffTime(fullHistory);
+        History history = cutoff.isEmpty() ? fullHistory : before(fullHistory, cutoff.getAsLong());
+        Set<String> checkerNames = checkers.stream().map(Checker::name).collect(Collectors.toSet());
+        List<CheckResult> externalFindings = findings.stream()
+                .filter(finding -> !checkerNames.contains(finding.checker()))
                 .toList();
         // Problems with the run itself come first, because they often explain why a checker is inconclusive.
-        List<CheckResult> parts = new ArrayList<>(others.stream()
+        List<CheckResult> parts = new ArrayList<>(externalFindings.stream()
                 .filter(finding -> finding.verdict() == Verdict.UNKNOWN)
                 .toList());
         for (Checker checker : checkers) {
-            parts.add(careful(checker, history, budget));
+            parts.add(checkSafely(checker, history, budget));
         }
-        others.stream().filter(finding -> finding.verdict() != Verdict.UNKNOWN).forEach(parts::add);
+        externalFindings.stream()
+                .filter(finding -> finding.verdict() != Verdict.UNKNOWN)
+                .forEach(parts::add);
         return CheckResult.compose(
                 name,
-                spoilt.isEmpty()
+                cutoff.isEmpty()
                         ? parts
                         : parts.stream()
-                                .map(part -> excused(part, spoilt.getAsLong()))
+                                .map(part -> downgradeAfterCutoff(part, cutoff.getAsLong()))
                                 .toList());
     }
 
-    private static OptionalLong spoiltSince(History history) {
+    private static OptionalLong cutoffTime(History history) {
         return history.operations().stream()
                 .filter(operation -> !operation.ofClient()
                         && operation.value() instanceof Map<?, ?> value
@@ -70,15 +72,15 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
                 .min();
     }
 
-    private static History before(History whole, long spoilt) {
-        return History.of(whole.operations().stream()
-                .filter(operation -> operation.time() < spoilt)
+    private static History before(History fullHistory, long cutoff) {
+        return History.of(fullHistory.operations().stream()
+                .filter(operation -> operation.time() < cutoff)
                 .toList());
     }
 
     /** Downgrades a violation to unknown unless it precedes the cutoff. Some checkers use data outside the history. */
-    private static CheckResult excused(CheckResult part, long spoilt) {
-        return part.verdict() == Verdict.INVALID && part.contradictedAt().orElse(spoilt) >= spoilt
+    private static CheckResult downgradeAfterCutoff(CheckResult part, long cutoff) {
+        return part.verdict() == Verdict.INVALID && part.firstViolationTime().orElse(cutoff) >= cutoff
                 ? CheckResult.unknown(
                         part.checker(),
                         "inconclusive, because a harness failure or a partially injected fault may have caused this violation: "
@@ -87,7 +89,7 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
     }
 
     /** Runs a checker and converts a crash to an unknown result that names the cause. */
-    public static CheckResult careful(Checker checker, History history, Budget budget) {
+    public static CheckResult checkSafely(Checker checker, History history, Budget budget) {
         try {
             return checker.check(history, budget);
         } catch (RuntimeException | StackOverflowError e) {

@@ -2,9 +2,9 @@ package io.schism.harness.run;
 
 import io.schism.harness.clock.VdsoProbe;
 import io.schism.harness.disk.NodeDisks;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Finding;
 import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.DockerEngine.EngineLimits;
@@ -51,22 +51,22 @@ public final class Doctor {
     }
 
     /** Checks the systems, the environments and the prerequisites of faults on local nodes. */
-    public List<Finding> machine() {
-        List<Callable<List<Finding>>> questions = new ArrayList<>();
-        questions.add(() -> List.of(new Finding("machine", true, Version.ofMachine())));
-        Systems.all().forEach(type -> questions.add(() -> type.findings(program)));
-        questions.add(Doctor::local);
-        questions.add(Doctor::disks);
-        questions.add(Doctor::docker);
+    public List<DoctorCheck> machine() {
+        List<Callable<List<DoctorCheck>>> checks = new ArrayList<>();
+        checks.add(() -> List.of(new DoctorCheck("machine", true, Version.ofMachine())));
+        Systems.all().forEach(type -> checks.add(() -> type.doctorChecks(program)));
+        checks.add(Doctor::local);
+        checks.add(Doctor::disks);
+        checks.add(Doctor::docker);
         // The checks wait for processes or for Docker, so they run in parallel.
-        ExecutorService asking = Executors.newFixedThreadPool(questions.size());
+        ExecutorService executor = Executors.newFixedThreadPool(checks.size());
         try {
-            List<Finding> findings = new ArrayList<>();
-            for (Future<List<Finding>> answer : asking.invokeAll(questions)) {
+            List<DoctorCheck> findings = new ArrayList<>();
+            for (Future<List<DoctorCheck>> future : executor.invokeAll(checks)) {
                 try {
-                    findings.addAll(answer.get());
+                    findings.addAll(future.get());
                 } catch (ExecutionException e) {
-                    findings.add(new Finding("doctor", false, "a check failed: " + e.getCause()));
+                    findings.add(new DoctorCheck("doctor", false, "a check failed: " + e.getCause()));
                 }
             }
             return findings;
@@ -74,7 +74,7 @@ public final class Doctor {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while checking this machine", e);
         } finally {
-            asking.shutdown();
+            executor.shutdown();
         }
     }
 
@@ -85,7 +85,7 @@ public final class Doctor {
      * @param environment {@code local}, {@code docker} or {@code ssh}
      * @param name the name of the system
      */
-    public List<Finding> faults(String environment, String name) {
+    public List<DoctorCheck> faults(String environment, String name) {
         RunOptions run = RunConfiguration.builder().environment(environment).system(name);
         if (environment.equals("ssh")) {
             run.hosts(hosts);
@@ -94,89 +94,91 @@ public final class Doctor {
         }
         program.ifPresent(run::program);
         RunConfiguration configuration = run.build();
-        Path folder = null;
+        Path directory = null;
         try {
-            folder = ScratchFiles.folder("doctor");
+            directory = ScratchFiles.directory("doctor");
             TestedSystem system = Systems.named(name).create(SystemOptions.local(Map.of(), program));
-            try (Environment made = Environments.create(configuration, system, folder, true, line -> {})) {
-                Controls controls = new FaultPlanning(configuration).controls(made, system);
-                Stream<Finding> means = made.network().means().stream().map(how -> new Finding("packets", true, how));
-                Stream<Finding> faults = FaultCatalog.standard().families().stream()
+            try (Environment cluster = Environments.create(configuration, system, directory, true, line -> {})) {
+                Controls controls = new FaultPlanning(configuration).controls(cluster, system);
+                Stream<DoctorCheck> packetFindings =
+                        cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
+                Stream<DoctorCheck> faults = FaultCatalog.standard().families().stream()
                         .flatMap(family -> family.variants().stream()
                                 .map(variant -> finding(
                                         FaultLabel.of(family.name(), variant.name()),
-                                        variant.refusal(controls),
+                                        variant.unsupportedReason(controls),
                                         variant.summary())));
-                return Stream.concat(means, faults).toList();
+                return Stream.concat(packetFindings, faults).toList();
             }
-        } catch (EnvironmentException none) {
-            return List.of(new Finding("nodes", false, String.valueOf(none.getMessage())));
+        } catch (EnvironmentException unavailable) {
+            return List.of(new DoctorCheck("nodes", false, String.valueOf(unavailable.getMessage())));
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
     /** Checks support for local nodes, clock faults and cgroups. */
-    private static List<Finding> local() {
-        List<Finding> findings = new ArrayList<>();
-        findings.add(new Finding("local", true, "nodes can run as local processes"));
-        findings.add(finding("clocks", VdsoProbe.refusal(), "clock faults are supported"));
+    private static List<DoctorCheck> local() {
+        List<DoctorCheck> findings = new ArrayList<>();
+        findings.add(new DoctorCheck("local", true, "nodes can run as local processes"));
+        findings.add(finding("clocks", VdsoProbe.unsupportedReason(), "clock faults are supported"));
         Map<String, List<String>> refusals =
-                ControlGroups.ofThisMachine("doctor").refusals();
-        refusals.forEach((why, controllers) ->
-                findings.add(new Finding("cgroups", false, "no " + String.join(", ", controllers) + ": " + why)));
+                ControlGroups.ofThisMachine("doctor").unsupportedReasons();
+        refusals.forEach((reason, controllers) -> findings.add(
+                new DoctorCheck("cgroups", false, "no " + String.join(", ", controllers) + ": " + reason)));
         if (refusals.isEmpty()) {
-            findings.add(new Finding("cgroups", true, "freeze, memory and CPU faults are supported"));
+            findings.add(new DoctorCheck("cgroups", true, "freeze, memory and CPU faults are supported"));
         }
         return findings;
     }
 
-    private static List<Finding> disks() throws IOException {
-        Path folder = null;
+    private static List<DoctorCheck> disks() throws IOException {
+        Path directory = null;
         try {
-            folder = ScratchFiles.folder("doctor");
-            try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), folder, false)) {
-                return List.of(finding("disks", disks.lossRefusal(), "disk faults and power loss are supported"));
+            directory = ScratchFiles.directory("doctor");
+            try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory, false)) {
+                return List.of(
+                        finding("disks", disks.lossUnsupportedReason(), "disk faults and power loss are supported"));
             }
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
-    private static Finding finding(String name, Optional<String> refusal, String words) {
-        return new Finding(name, refusal.isEmpty(), refusal.orElse(words));
+    private static DoctorCheck finding(String name, Optional<String> refusal, String description) {
+        return new DoctorCheck(name, refusal.isEmpty(), refusal.orElse(description));
     }
 
     /** Checks the container engine and lists the features that its setup rules out. */
-    private static List<Finding> docker() {
-        Optional<String> refusal = DockerEngine.refusal();
+    private static List<DoctorCheck> docker() {
+        Optional<String> refusal = DockerEngine.unsupportedReason();
         if (refusal.isPresent()) {
-            return List.of(new Finding("docker", false, refusal.get()));
+            return List.of(new DoctorCheck("docker", false, refusal.get()));
         }
         try {
             DockerEngine engine = DockerEngine.connect();
             EngineLimits limits = engine.limits();
-            List<Finding> findings = new ArrayList<>();
-            findings.add(new Finding(
+            List<DoctorCheck> findings = new ArrayList<>();
+            findings.add(new DoctorCheck(
                     "docker", limits.clients().isEmpty(), limits.clients().orElseGet(engine::description)));
-            limits.mounts().ifPresent(why -> findings.add(new Finding("docker disks", false, why)));
-            limits.control().ifPresent(why -> findings.add(new Finding("docker cgroups", false, why)));
+            limits.mounts().ifPresent(reason -> findings.add(new DoctorCheck("docker disks", false, reason)));
+            limits.control().ifPresent(reason -> findings.add(new DoctorCheck("docker cgroups", false, reason)));
             return findings;
         } catch (EnvironmentException e) {
-            return List.of(new Finding("docker", false, String.valueOf(e.getMessage())));
+            return List.of(new DoctorCheck("docker", false, String.valueOf(e.getMessage())));
         }
     }
 
-    private static void delete(@Nullable Path folder) {
-        if (folder == null) {
+    private static void delete(@Nullable Path directory) {
+        if (directory == null) {
             return;
         }
         try {
-            DirectoryTree.remove(folder);
+            DirectoryTree.remove(directory);
         } catch (IOException e) {
-            throw new EnvironmentException("cannot remove " + folder + ": " + e.getMessage(), e);
+            throw new EnvironmentException("cannot remove " + directory + ": " + e.getMessage(), e);
         }
     }
 }

@@ -29,36 +29,36 @@ public final class Environments {
      *
      * @param directory the run directory
      * @param disks whether the faults need a fault-injecting disk for each node
-     * @param narrator receives progress messages about slow steps
+     * @param progress receives progress messages about slow steps
      */
     static Environment create(
             RunConfiguration configuration,
             TestedSystem system,
             Path directory,
             boolean disks,
-            Consumer<String> narrator) {
-        Optional<Environment> own = system.environment();
-        if (own.isPresent()) {
-            if (!own.get().name().equals(configuration.environment())) {
+            Consumer<String> progress) {
+        Optional<Environment> systemEnvironment = system.environment();
+        if (systemEnvironment.isPresent()) {
+            if (!systemEnvironment.get().name().equals(configuration.environment())) {
                 throw new EnvironmentException(
                         system.name() + " starts its own nodes and cannot use --env " + configuration.environment()
-                                + "; use --env " + own.get().name());
+                                + "; use --env " + systemEnvironment.get().name());
             }
-            return own.get();
+            return systemEnvironment.get();
         }
         if (configuration.inContainers()) {
-            return docker(configuration, system, directory, disks, narrator);
+            return docker(configuration, system, directory, disks, progress);
         }
         if (!configuration.hosts().isEmpty()) {
-            return machines(configuration.hosts(), configuration.nodes(), system, directory, narrator);
+            return ssh(configuration.hosts(), configuration.nodes(), system, directory, progress);
         }
         LocalLayout layout = LocalLayout.of(configuration.members(), directory).withPeerPorts(system.peerPorts());
-        LocalLayout kept = configuration.keepData() ? layout.keepingData() : layout;
+        LocalLayout effectiveLayout = configuration.keepData() ? layout.keepingData() : layout;
         return LocalEnvironment.create(
-                kept,
-                system.monotonicRefusal(),
+                effectiveLayout,
+                system.monotonicClockUnsupportedReason(),
                 disks
-                        ? Optional.of(known(NodeDisks.create(layout.nodes(), directory, false), system))
+                        ? Optional.of(withDataFiles(NodeDisks.create(layout.nodes(), directory, false), system))
                         : Optional.empty());
     }
 
@@ -68,17 +68,17 @@ public final class Environments {
      * @param directory the run directory, which names the run on the hosts and receives the logs
      * @throws EnvironmentException if a host cannot be used
      */
-    public static SshEnvironment machines(
-            List<String> hosts, int nodes, TestedSystem system, Path directory, Consumer<String> narrator) {
-        var unused = system.recipe(Optional.empty()); // throws if the system can only run locally
+    public static SshEnvironment ssh(
+            List<String> hosts, int nodes, TestedSystem system, Path directory, Consumer<String> progress) {
+        var unused = system.imageSpec(Optional.empty()); // throws if the system can only run locally
         return SshEnvironment.create(new SshOptions(
                 directory.getFileName().toString(),
                 hosts,
                 nodes,
                 directory.resolve("nodes"),
-                program -> system.recipe(Optional.of(program)),
-                system.monotonicRefusal(),
-                narrator));
+                program -> system.imageSpec(Optional.of(program)),
+                system.monotonicClockUnsupportedReason(),
+                progress));
     }
 
     private static Environment docker(
@@ -86,30 +86,30 @@ public final class Environments {
             TestedSystem system,
             Path directory,
             boolean disks,
-            Consumer<String> narrator) {
+            Consumer<String> progress) {
         DockerEngine engine = DockerEngine.connect();
-        LocalImages images = new LocalImages(engine.client(), narrator);
-        Optional<String> given = configuration.image().or(system::image);
+        LocalImages images = new LocalImages(engine.client(), progress);
+        Optional<String> image = configuration.image().or(system::image);
         String run = DockerCleanup.name(directory.getFileName().toString());
         DockerOptions options = new DockerOptions(
                 run,
                 configuration.nodes(),
-                given.orElseGet(() -> images.built(system.recipe(Optional.empty()))),
-                images.pod(),
+                image.orElseGet(() -> images.buildIfMissing(system.imageSpec(Optional.empty()))),
+                images.sidecar(),
                 LocalImages::inImage,
                 directory.resolve("nodes"),
-                given.isPresent()
+                image.isPresent()
                         ? Optional.empty()
-                        : Optional.of(program -> images.built(system.recipe(Optional.of(program)))),
-                system.monotonicRefusal());
+                        : Optional.of(program -> images.buildIfMissing(system.imageSpec(Optional.of(program)))),
+                system.monotonicClockUnsupportedReason());
         return disks
                 ? DockerEnvironment.create(
-                        engine, options, known(disks(engine, configuration.members(), directory), system))
+                        engine, options, withDataFiles(disks(engine, configuration.members(), directory), system))
                 : DockerEnvironment.create(engine, options);
     }
 
     /** Registers the system's data files, so that corrupting an unknown kind of file is rejected before the run. */
-    private static NodeDisks known(NodeDisks disks, TestedSystem system) {
+    private static NodeDisks withDataFiles(NodeDisks disks, TestedSystem system) {
         disks.files(system.dataFiles());
         return disks;
     }
@@ -117,7 +117,7 @@ public final class Environments {
     private static NodeDisks disks(DockerEngine engine, List<Node> nodes, Path directory) {
         return engine.limits()
                 .mounts()
-                .map(NodeDisks::refused)
+                .map(NodeDisks::unsupported)
                 .orElseGet(() -> NodeDisks.create(nodes, directory, true));
     }
 }

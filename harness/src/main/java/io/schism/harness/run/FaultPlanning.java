@@ -1,21 +1,21 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.network.LaggingNode;
-import io.schism.nemesis.run.Aim;
-import io.schism.nemesis.run.Aiming;
 import io.schism.nemesis.run.FaultEvent;
+import io.schism.nemesis.run.FaultScenario;
 import io.schism.nemesis.run.Nemesis;
 import io.schism.nemesis.run.NemesisOptions;
 import io.schism.nemesis.run.NemesisSummary;
+import io.schism.nemesis.run.ScenarioScheduler;
+import io.schism.nemesis.schedule.AvailableFaults;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Plan;
-import io.schism.nemesis.schedule.Repertoire;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
 import io.schism.nemesis.target.AdminControl;
@@ -44,11 +44,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans the faults of a run: generated from the seed, read from a file, or targeted during the run. */
 final class FaultPlanning {
-    private static final Duration QUESTION = Duration.ofMillis(700);
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
 
     private final RunConfiguration configuration;
     private final FaultCatalog catalog = FaultCatalog.standard();
-    private final Optional<Plan> given;
+    private final Optional<Plan> explicitPlan;
     private final FaultSelection selection;
 
     /**
@@ -58,19 +58,19 @@ final class FaultPlanning {
      */
     FaultPlanning(RunConfiguration configuration) {
         this.configuration = configuration;
-        this.given = configuration.plan().map(PlanFile::read);
-        given.ifPresent(catalog::check);
-        this.selection = given.isPresent() || configuration.aimed() ? FaultSelection.NONE : selected();
+        this.explicitPlan = configuration.plan().map(PlanFile::read);
+        explicitPlan.ifPresent(catalog::check);
+        this.selection = explicitPlan.isPresent() || configuration.targeted() ? FaultSelection.NONE : selected();
     }
 
     private FaultSelection selected() {
         FaultSelection selected = catalog.parse(configuration.faults())
-                .hitting(configuration.targets())
-                .leavingOut(configuration.system().faultsOnlyNamed());
-        boolean split = selected.items().stream()
+                .withTargets(configuration.targets())
+                .withOnlyNamed(configuration.system().optInFaults());
+        boolean partitionsNodes = selected.items().stream()
                 .anyMatch(item ->
                         item.fault().equals("partition") && item.variant().isEmpty());
-        if (split && configuration.nodes() < 2 && !selected.everything()) {
+        if (partitionsNodes && configuration.nodes() < 2 && !selected.everything()) {
             throw new IllegalArgumentException("--faults partition requires at least 2 nodes; use --nodes 3,"
                     + " or partition:client-node to partition the clients from the node");
         }
@@ -79,10 +79,10 @@ final class FaultPlanning {
 
     /** Returns the controls that the faults may need. Can be called before the environment exists. */
     Set<Control<?>> needs() {
-        if (configuration.aimed()) {
-            return Aim.needs(catalog);
+        if (configuration.targeted()) {
+            return FaultScenario.needs(catalog);
         }
-        return given.map(catalog::needs).orElseGet(() -> catalog.needs(selection));
+        return explicitPlan.map(catalog::needs).orElseGet(() -> catalog.needs(selection));
     }
 
     /** Returns the controls that the environment and the system offer to faults. */
@@ -105,42 +105,45 @@ final class FaultPlanning {
      * The faults of a run, ready to start.
      *
      * @param needs the controls that the faults use
-     * @param words a phrase for the progress message, such as {@code with 5 faults}
+     * @param description a phrase for the progress message, such as {@code with 5 faults}
      * @param start starts a nemesis with these faults
      */
-    record Faults(Set<Control<?>> needs, String words, BiConsumer<Nemesis, RunLog> start) {}
+    record Faults(Set<Control<?>> needs, String description, BiConsumer<Nemesis, RunLog> start) {}
 
     /**
      * Selects the faults.
      *
      * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
      */
-    Faults faults(Controls controls, Consumer<String> narrator) {
-        if (configuration.aimed()) {
-            Aiming aiming = new Aiming(catalog, controls, configuration.timeLimit(), configuration.seed());
-            aiming.leftOutInWords().forEach(left -> narrator.accept("skipping " + left));
+    Faults faults(Controls controls, Consumer<String> progress) {
+        if (configuration.targeted()) {
+            ScenarioScheduler aiming =
+                    new ScenarioScheduler(catalog, controls, configuration.timeLimit(), configuration.seed());
+            aiming.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
             return new Faults(needs(), "with targeted faults", (nemesis, log) -> nemesis.start(aiming, log));
         }
-        Plan plan = plan(controls, narrator);
+        Plan plan = plan(controls, progress);
         int faults = plan.faults().size();
         return new Faults(
                 catalog.needs(plan),
-                faults == 0 ? "without faults" : "with " + Amounts.count(faults, "fault"),
+                faults == 0 ? "without faults" : "with " + Formats.count(faults, "fault"),
                 (nemesis, log) -> nemesis.start(plan));
     }
 
-    private Plan plan(Controls controls, Consumer<String> narrator) {
-        if (given.isPresent()) {
-            catalog.check(given.get(), controls);
-            return given.get();
+    private Plan plan(Controls controls, Consumer<String> progress) {
+        if (explicitPlan.isPresent()) {
+            catalog.check(explicitPlan.get(), controls);
+            return explicitPlan.get();
         }
-        Repertoire repertoire =
-                catalog.repertoire(selection, controls, configuration.profile(), configuration.keepQuorum());
-        repertoire.leftOutInWords().forEach(left -> narrator.accept("skipping " + left));
+        AvailableFaults repertoire =
+                catalog.availableFaults(selection, controls, configuration.profile(), configuration.keepQuorum());
+        repertoire.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
         ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit());
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
         // Every fault family that the user named must be injected, or the verdict is unknown.
-        options = choice() ? options : options.withRoomFor(repertoire.families().size());
+        options = faultsOptional()
+                ? options
+                : options.withRoomFor(repertoire.families().size());
         options = configuration.keepQuorum() ? options.keepingQuorum() : options;
         return Schedule.plan(repertoire, options, configuration.seed());
     }
@@ -149,43 +152,43 @@ final class FaultPlanning {
      * Describes a requested fault family that was never injected, or a planned fault that is scheduled after the end of
      * the run. If faults are optional, any one injected fault suffices.
      */
-    Optional<String> missing(NemesisSummary done) {
-        if (configuration.aimed() && done.happened().isEmpty()) {
+    Optional<String> missing(NemesisSummary summary) {
+        if (configuration.targeted() && summary.injectedFamilies().isEmpty()) {
             return Optional.of("no fault was injected: "
-                    + done.missed().stream()
-                            .map(NemesisSummary.Missed::why)
+                    + summary.missed().stream()
+                            .map(NemesisSummary.Missed::reason)
                             .findFirst()
                             .orElse("no fault scenario is possible with this cluster and --time-limit"));
         }
-        Set<String> asked = new LinkedHashSet<>();
-        selection.items().forEach(item -> asked.add(item.fault()));
-        given.ifPresent(plan -> plan.faults().forEach(fault -> asked.add(fault.fault())));
-        List<String> missing = asked.stream()
-                .filter(family -> !done.happened().contains(family))
+        Set<String> requestedFamilies = new LinkedHashSet<>();
+        selection.items().forEach(item -> requestedFamilies.add(item.fault()));
+        explicitPlan.ifPresent(plan -> plan.faults().forEach(fault -> requestedFamilies.add(fault.fault())));
+        List<String> missing = requestedFamilies.stream()
+                .filter(family -> !summary.injectedFamilies().contains(family))
                 .toList();
-        boolean choice = choice();
-        if (!missing.isEmpty() && (!choice || done.happened().isEmpty())) {
+        boolean faultsOptional = faultsOptional();
+        if (!missing.isEmpty() && (!faultsOptional || summary.injectedFamilies().isEmpty())) {
             return Optional.of(
-                    choice
-                            ? "no fault was injected" + why(missing, done)
-                            : missing.get(0) + " was never injected" + why(missing, done));
+                    faultsOptional
+                            ? "no fault was injected" + why(missing, summary)
+                            : missing.get(0) + " was never injected" + why(missing, summary));
         }
-        return given.flatMap(plan -> plan.faults().stream()
+        return explicitPlan.flatMap(plan -> plan.faults().stream()
                 .filter(fault -> fault.at().compareTo(configuration.timeLimit()) >= 0)
                 .findFirst()
-                .map(late -> late.label() + " is scheduled at " + Durations.written(late.at())
+                .map(lateFault -> lateFault.label() + " is scheduled at " + Durations.format(lateFault.at())
                         + ", after the end of the run; increase --time-limit"));
     }
 
     /** Returns whether individual faults are optional, so that any one injected fault suffices. */
-    private boolean choice() {
-        return given.isEmpty() && (selection.everything() || configuration.optionalFaults());
+    private boolean faultsOptional() {
+        return explicitPlan.isEmpty() && (selection.everything() || configuration.optionalFaults());
     }
 
-    private static String why(List<String> missing, NemesisSummary done) {
+    private static String why(List<String> missing, NemesisSummary summary) {
         return ": "
                 + missing.stream()
-                        .flatMap(family -> done.whyNone(family).stream())
+                        .flatMap(family -> summary.missedReason(family).stream())
                         .findFirst()
                         .orElse("the run was too short; increase --time-limit or decrease --fault-interval");
     }
@@ -199,8 +202,8 @@ final class FaultPlanning {
      * Starts delaying one node at a time to provoke stale reads. Applies only to local nodes, whose traffic is proxied
      * anyway; returns null otherwise.
      */
-    @Nullable LaggingNode lag(Controls controls, Workload workload) {
-        return workload.seeksOldAnswers()
+    @Nullable LaggingNode startLaggingNode(Controls controls, Workload workload) {
+        return workload.probesForStaleReads()
                         && configuration.environment().equals("local")
                         && controls.nodes().size() > 1
                 ? LaggingNode.start(controls.network(), controls.nodes(), configuration.seed())
@@ -215,17 +218,17 @@ final class FaultPlanning {
 
         @Override
         public Optional<Node> leader() {
-            return system.leader(environment, QUESTION);
+            return system.leader(environment, PROBE_TIMEOUT);
         }
 
         @Override
         public Optional<Boolean> healthy(Node node) {
-            return Optional.of(system.healthy(environment, node, QUESTION));
+            return Optional.of(system.healthy(environment, node, PROBE_TIMEOUT));
         }
 
         @Override
         public Optional<String> lost() {
-            return environment.lost();
+            return environment.lossReason();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -50,7 +50,7 @@ final class NodeLogScan {
 
         String describe() {
             return "uncaught exception or panic on " + String.join(", ", nodes)
-                    + (count > 1 ? " (" + Amounts.count(count) + " times)" : "") + ": " + text + " (" + location + ")";
+                    + (count > 1 ? " (" + Formats.count(count) + " times)" : "") + ": " + text + " (" + location + ")";
         }
     }
 
@@ -69,7 +69,7 @@ final class NodeLogScan {
         List<String> notes = new ArrayList<>();
         scan.failures.values().forEach(failure -> notes.add(failure.describe()));
         if (scan.omitted > 0) {
-            notes.add("uncaught exceptions or panics not listed here: " + Amounts.count(scan.omitted)
+            notes.add("uncaught exceptions or panics not listed here: " + Formats.count(scan.omitted)
                     + "; see the logs under nodes/");
         }
         notes.addAll(scan.unreadable);

@@ -45,7 +45,7 @@ public final class PlanFile {
     }
 
     private static List<String> linesOf(Path file) throws IOException {
-        Optional<List<String>> known = BugPlans.lines(file.toString());
-        return known.isPresent() ? known.get() : Files.readAllLines(file);
+        Optional<List<String>> builtin = BugPlans.lines(file.toString());
+        return builtin.isPresent() ? builtin.get() : Files.readAllLines(file);
     }
 }

@@ -70,7 +70,7 @@ final class RecoveryFailure {
         List<Node> unhealthy;
         List<Node> dead;
         do {
-            Map<Node, Boolean> healthy = NodePoll.ask(
+            Map<Node, Boolean> healthy = NodePoll.query(
                     environment.nodes(), node -> Optional.of(system.healthy(environment, node, HEALTH_TIMEOUT)));
             unhealthy = environment.nodes().stream()
                     .filter(node -> !healthy.getOrDefault(node, false))
@@ -103,19 +103,19 @@ final class RecoveryFailure {
                 .reduce((earlier, later) -> later);
         boolean all = logs.size() == clusterSize;
         String names = String.join(", ", logs.keySet());
-        String what;
+        String summary;
         if (!exited) {
-            what = all ? "no node became ready" : names + " did not become ready";
+            summary = all ? "no node became ready" : names + " did not become ready";
         } else if (restart.isPresent()) {
-            what = all ? "no node could restart" : names + " could not restart";
+            summary = all ? "no node could restart" : names + " could not restart";
         } else {
-            what = (all ? "every node" : names) + " exited";
+            summary = (all ? "every node" : names) + " exited";
         }
         Map<String, List<String>> nodesByError = new LinkedHashMap<>();
         logs.forEach((node, log) -> nodesByError
                 .computeIfAbsent(lastError(log), error -> new ArrayList<>())
                 .add(node));
-        return what
+        return summary
                 + restart.map(fault -> " after \"" + fault.name() + "\"").orElse("")
                 + nodesByError.entrySet().stream()
                         .map(error -> String.join(", ", error.getValue()) + ": " + error.getKey())

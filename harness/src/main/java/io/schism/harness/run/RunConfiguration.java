@@ -2,9 +2,9 @@ package io.schism.harness.run;
 
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemType;
-import io.schism.nemesis.run.Aiming;
+import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Durations;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Node;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public record RunConfiguration(
         String workload,
         String faults,
         boolean optionalFaults,
-        Profile profile,
+        Intensity profile,
         Set<Target> targets,
         Optional<Duration> faultInterval,
         boolean keepQuorum,
@@ -64,11 +64,11 @@ public record RunConfiguration(
         Path runs,
         boolean keepData,
         List<String> commandLine) {
-    private static final int MOST_NODES = 31;
+    private static final int MAX_NODES = 31;
     /** Matches a host name that ssh cannot mistake for an option. */
     private static final Pattern HOST = Pattern.compile("[\\w@.:%][\\w@.:%-]*");
 
-    private static final int MOST_PROCESSES = 10_000;
+    private static final int MAX_PROCESSES = 10_000;
 
     /**
      * Validates the options.
@@ -81,23 +81,23 @@ public record RunConfiguration(
         }
         hosts = List.copyOf(hosts);
         checkHosts(environment, hosts, nodes);
-        if (nodes < 1 || nodes > MOST_NODES) {
+        if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException(
-                    "--nodes (" + nodes + ") must be between 1 and " + MOST_NODES + "; typical clusters have 3 or 5");
+                    "--nodes (" + nodes + ") must be between 1 and " + MAX_NODES + "; typical clusters have 3 or 5");
         }
         if (!(rate >= 0) || rate > 1e9) {
             throw new IllegalArgumentException(
-                    "--rate (" + written(rate) + ") must not be negative; use 0 for no limit");
+                    "--rate (" + format(rate) + ") must not be negative; use 0 for no limit");
         }
-        if (concurrency < 1 || concurrency > MOST_PROCESSES) {
+        if (concurrency < 1 || concurrency > MAX_PROCESSES) {
             throw new IllegalArgumentException("--concurrency (" + concurrency + ") must be between 1 and "
-                    + MOST_PROCESSES + "; 4n means four per node");
+                    + MAX_PROCESSES + "; 4n means four per node");
         }
-        faultInterval.ifPresent(interval -> positive("--fault-interval", interval));
-        positive("--time-limit", timeLimit);
-        positive("--call-timeout", callTimeout);
-        positive("--ready-timeout", readyTimeout);
-        positive("--check-budget", checkBudget);
+        faultInterval.ifPresent(interval -> requirePositive("--fault-interval", interval));
+        requirePositive("--time-limit", timeLimit);
+        requirePositive("--call-timeout", callTimeout);
+        requirePositive("--ready-timeout", readyTimeout);
+        requirePositive("--check-budget", checkBudget);
         targets = Set.copyOf(targets);
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         commandLine = List.copyOf(commandLine);
@@ -136,14 +136,14 @@ public record RunConfiguration(
 
     /** Returns the initial members of the cluster, in order. */
     List<Node> members() {
-        return IntStream.range(system.firstNode(), system.firstNode() + nodes)
+        return IntStream.range(system.firstNodeNumber(), system.firstNodeNumber() + nodes)
                 .mapToObj(number -> new Node("n" + number))
                 .toList();
     }
 
     /** Returns whether faults are targeted, that is, chosen during the run. */
-    boolean aimed() {
-        return plan.isEmpty() && faults.equals(Aiming.WORD);
+    boolean targeted() {
+        return plan.isEmpty() && faults.equals(ScenarioScheduler.ID);
     }
 
     boolean inContainers() {
@@ -151,8 +151,8 @@ public record RunConfiguration(
     }
 
     /** Returns the options for creating the system under test. */
-    SystemOptions systemOptions(boolean versionsChange, Consumer<String> narrator) {
-        return new SystemOptions(settings, program, workload, inContainers(), image, versionsChange, narrator);
+    SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
+        return new SystemOptions(settings, program, workload, inContainers(), image, changesVersions, progress);
     }
 
     /**
@@ -166,17 +166,20 @@ public record RunConfiguration(
         map.put("hosts", hosts);
         map.put("nodes", nodes);
         map.put("workload", workload);
-        boolean drawn = plan.isEmpty();
-        map.put("faults", drawn ? faults : null);
-        map.put("optional-faults", drawn ? optionalFaults : null);
-        map.put("intensity", drawn ? profile.word() : null);
-        map.put("targets", drawn ? targets.stream().map(Target::word).sorted().toList() : null);
+        boolean generated = plan.isEmpty();
+        map.put("faults", generated ? faults : null);
+        map.put("optional-faults", generated ? optionalFaults : null);
+        map.put("intensity", generated ? profile.id() : null);
+        map.put("targets", generated ? targets.stream().map(Target::id).sorted().toList() : null);
         map.put(
                 "fault-interval",
-                faultInterval.map(Durations::written).filter(interval -> drawn).orElse(null));
-        map.put("keep-quorum", drawn ? keepQuorum : null);
+                faultInterval
+                        .map(Durations::format)
+                        .filter(interval -> generated)
+                        .orElse(null));
+        map.put("keep-quorum", generated ? keepQuorum : null);
         map.put("plan", plan.map(Path::toString).orElse(null));
-        map.put("time-limit", Durations.written(timeLimit));
+        map.put("time-limit", Durations.format(timeLimit));
         map.put("rate", rate);
         map.put("concurrency", concurrency);
         map.put("ops-per-key", operationsPerKey);
@@ -184,22 +187,22 @@ public record RunConfiguration(
         map.put("set", settings);
         map.put("binary", program.orElse(null));
         map.put("image", image.orElse(null));
-        map.put("call-timeout", Durations.written(callTimeout));
-        map.put("ready-timeout", Durations.written(readyTimeout));
-        map.put("check-budget", Durations.written(checkBudget));
+        map.put("call-timeout", Durations.format(callTimeout));
+        map.put("ready-timeout", Durations.format(readyTimeout));
+        map.put("check-budget", Durations.format(checkBudget));
         map.put("runs", runs.toString());
         map.put("keep-data", keepData);
         return map;
     }
 
-    private static void positive(String option, Duration duration) {
+    private static void requirePositive(String option, Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
             throw new IllegalArgumentException(
-                    option + " (" + Durations.written(duration) + ") must be positive, such as 30s");
+                    option + " (" + Durations.format(duration) + ") must be positive, such as 30s");
         }
     }
 
-    private static String written(double number) {
+    private static String format(double number) {
         return number == Math.rint(number) && Math.abs(number) < 1e15
                 ? Long.toString((long) number)
                 : Double.toString(number);

@@ -1,6 +1,6 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.Node;
@@ -33,7 +33,7 @@ final class RunFacts {
                 .rate(configuration.rate())
                 .timeLimit(configuration.timeLimit())
                 .seed(configuration.seed())
-                .leases(system.abilities().contains(Leases.class))
+                .leases(system.capabilities().contains(Leases.class))
                 .transactions(configuration.system().transactions(configuration.settings()))
                 .extras(system.extras());
         return configuration.operationsPerKey() > 0
@@ -45,30 +45,33 @@ final class RunFacts {
      * Creates the system under test.
      *
      * @param versionsChange whether a fault upgrades or downgrades nodes
-     * @param narrator receives progress messages about slow steps
+     * @param progress receives progress messages about slow steps
      * @throws IllegalArgumentException if a setting is invalid or the system lacks a capability that the workload needs
      * @throws io.schism.harness.environment.EnvironmentException if the binary or image is missing
      */
     static TestedSystem system(
-            RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> narrator) {
-        refuseIgnoredOptions(configuration);
-        configuration.program().flatMap(configuration.system()::refusal).ifPresent(why -> {
-            throw new IllegalArgumentException("--binary: " + why);
-        });
-        TestedSystem system = configuration.system().create(configuration.systemOptions(versionsChange, narrator));
-        String lacking = workload.needs().stream()
-                .filter(ability -> !system.abilities().contains(ability))
+            RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> progress) {
+        rejectIgnoredOptions(configuration);
+        configuration
+                .program()
+                .flatMap(configuration.system()::unsupportedReason)
+                .ifPresent(reason -> {
+                    throw new IllegalArgumentException("--binary: " + reason);
+                });
+        TestedSystem system = configuration.system().create(configuration.systemOptions(versionsChange, progress));
+        String missingCapabilities = workload.requiredCapabilities().stream()
+                .filter(capability -> !system.capabilities().contains(capability))
                 .map(Class::getSimpleName)
                 .collect(Collectors.joining(" and "));
-        if (!lacking.isEmpty()) {
-            throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + lacking + ", which "
-                    + system.name() + " does not support; choose another --system or --workload");
+        if (!missingCapabilities.isEmpty()) {
+            throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
+                    + ", which " + system.name() + " does not support; choose another --system or --workload");
         }
         return system;
     }
 
     /** Rejects options that have no effect on a system that starts its own nodes, so that runs do not report them. */
-    private static void refuseIgnoredOptions(RunConfiguration configuration) {
+    private static void rejectIgnoredOptions(RunConfiguration configuration) {
         SystemType type = configuration.system();
         if (!type.startsOwnNodes()) {
             return;
@@ -77,7 +80,7 @@ final class RunFacts {
         if (!configuration.environment().equals("local")) {
             ignored.add("--env " + configuration.environment());
         }
-        if (configuration.nodes() != type.usualNodes()) {
+        if (configuration.nodes() != type.defaultNodeCount()) {
             ignored.add("--nodes " + configuration.nodes());
         }
         if (configuration.keepData()) {
@@ -85,7 +88,7 @@ final class RunFacts {
         }
         if (!ignored.isEmpty()) {
             throw new IllegalArgumentException(
-                    type.name() + " always starts " + Amounts.count(type.usualNodes(), "node")
+                    type.name() + " always starts " + Formats.count(type.defaultNodeCount(), "node")
                             + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
                             + (ignored.size() == 1 ? "that option" : "these options"));
         }
@@ -98,10 +101,12 @@ final class RunFacts {
         versions.put("machine", Version.ofMachine());
         Map<String, @Nullable Object> settings = configuration.toMap();
         settings.put("image", configuration.image().or(system::image).orElse(null));
-        Map<String, Object> drawn =
-                configuration.system().workload(configuration.workload()).drawn(workload(configuration, system));
-        if (!drawn.isEmpty()) {
-            settings.put("drawn", drawn);
+        Map<String, Object> randomizedOptions = configuration
+                .system()
+                .workload(configuration.workload())
+                .seededParameters(workload(configuration, system));
+        if (!randomizedOptions.isEmpty()) {
+            settings.put("drawn", randomizedOptions);
         }
         return new RunInfo(
                 configuration.workload(),

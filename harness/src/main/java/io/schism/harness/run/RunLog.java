@@ -1,7 +1,7 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Stalls;
 import io.schism.harness.environment.Environment;
@@ -13,16 +13,16 @@ import io.schism.harness.run.replica.ReplicaWatch;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.Coverage;
-import io.schism.nemesis.run.Aiming;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.Problem;
+import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.target.Node;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.cluster.Exposures;
+import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.cluster.NearMisses;
 import io.schism.results.report.Report;
 import io.schism.results.store.JsonLines;
@@ -45,13 +45,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the run directory: the history and faults as they happen, the verdict and report at the end. Thread-safe. */
-final class RunLog implements Aiming.Seen, AutoCloseable {
+final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     private final RunDirectory directory;
     private final RunInfo info;
     private final Recorder recorder;
     private final JsonLines faults;
     private final Clock clock;
-    private final AtomicLong unplanned = new AtomicLong();
+    private final AtomicLong unplannedEvents = new AtomicLong();
     private final UnsavedWrites unsaved = new UnsavedWrites();
     private final StallDetector detector;
     private final LongSummaryStatistics stalls = new LongSummaryStatistics();
@@ -64,7 +64,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         this.recorder = recorder;
         this.faults = faults;
         this.clock = clock;
-        this.detector = new StallDetector(clock, this::stalled);
+        this.detector = new StallDetector(clock, this::recordStall);
     }
 
     /** Opens the files, starts the clock of the run, and starts to record stalls of the harness. */
@@ -105,7 +105,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
      * {@link Replica}.
      */
     @Nullable ReplicaWatch watch(TestedSystem system, Environment environment) {
-        return system.abilities().contains(Replica.class)
+        return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(system, environment, clock::nanos, directory.replicasFile())
                 : null;
     }
@@ -116,8 +116,8 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     }
 
     /** Adds a one-sentence note to the verdict. */
-    void note(String sentence) {
-        notes.add(sentence);
+    void note(String message) {
+        notes.add(message);
     }
 
     /**
@@ -126,40 +126,40 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
      */
     void readmit(Node node, Runnable work) {
         long id = nextId();
-        readmitted(id, node, "begun");
+        recordReadmission(id, node, "begun");
         work.run();
-        readmitted(id, node, "healed");
+        recordReadmission(id, node, "healed");
     }
 
-    private void readmitted(long id, Node node, String phase) {
+    private void recordReadmission(long id, Node node, String phase) {
         phase("membership", id, phase, node + " rejoins the cluster", List.of(node), Map.of());
     }
 
     /** Records an event of a fault in {@code faults.jsonl} and, if it matters to checkers, in the history. */
     void fault(FaultEvent event) {
         faults.append(event);
-        unsaved.note(event);
+        unsaved.record(event);
         if (event.what() instanceof Begun begun) {
-            Map<String, Object> more = new LinkedHashMap<>();
-            more.put("since", Math.max(0, event.time() - begun.latency().toNanos()));
-            more.put("down", begun.down().stream().map(Node::name).toList());
-            more.put(
+            Map<String, Object> extraFields = new LinkedHashMap<>();
+            extraFields.put("since", Math.max(0, event.time() - begun.latency().toNanos()));
+            extraFields.put("down", begun.down().stream().map(Node::name).toList());
+            extraFields.put(
                     "cut",
                     begun.cut().stream()
                             .map(link -> List.of(link.from().name(), link.to().name()))
                             .toList());
-            phase(event, "begun", more);
+            phase(event, "begun", extraFields);
         } else if (event.what() instanceof Healed) {
             phase(event, "healed", Map.of());
-        } else if (event.what() instanceof Problem problem && problem.kind() == Problem.Kind.HALF_DONE) {
+        } else if (event.what() instanceof Problem problem && problem.kind() == Problem.Kind.PARTIALLY_INJECTED) {
             phase(event, CombinedChecker.HALF_DONE, Map.of("since", event.time()));
         }
     }
 
     /** Records a stall as a fault of all nodes. It has no {@code planned} line, so a replay of the plan omits it. */
-    private void stalled(long from, long to) {
+    private void recordStall(long from, long to) {
         long id = nextId();
-        String name = "harness stall of " + Amounts.duration(to - from);
+        String name = "harness stall of " + Formats.duration(to - from);
         List<Node> nodes = info.nodes().stream().map(Node::new).toList();
         phase(Stalls.FAMILY, id, "begun", name, nodes, Map.of("since", from));
         phase(Stalls.FAMILY, id, "healed", name, nodes, Map.of());
@@ -189,28 +189,28 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
 
     /** Returns an id for an event outside the plan. It is negative because planned faults have positive ids. */
     private long nextId() {
-        return -unplanned.incrementAndGet();
+        return -unplannedEvents.incrementAndGet();
     }
 
-    private void phase(FaultEvent event, String phase, Map<String, Object> more) {
-        phase(event.planned().fault(), event.planned().id(), phase, event.name(), event.targets(), more);
+    private void phase(FaultEvent event, String phase, Map<String, Object> extraFields) {
+        phase(event.planned().fault(), event.planned().id(), phase, event.name(), event.targets(), extraFields);
     }
 
     /** Records a nemesis operation in the format that {@link io.schism.checkers.history.FaultPeriod} reads. */
     private void phase(
-            String family, long id, String phase, String name, List<Node> targets, Map<String, Object> more) {
+            String family, long id, String phase, String name, List<Node> targets, Map<String, Object> extraFields) {
         Map<String, Object> value = new LinkedHashMap<>();
         value.put("id", id);
         value.put("phase", phase);
         value.put("name", name);
         value.put("targets", targets.stream().map(Node::name).toList());
-        value.putAll(more);
+        value.putAll(extraFields);
         recorder.recordNemesis(family, value);
     }
 
     /** Returns a violation if a power failure of all these nodes definitely lost acknowledged writes. */
     Optional<CheckResult> unsavedWrites(List<Node> nodes) {
-        return unsaved.in(recorder.history(), nodes);
+        return unsaved.findViolation(recorder.history(), nodes);
     }
 
     /** Closes the history and returns it. */
@@ -218,8 +218,8 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         detector.close();
         recorder.close();
         if (stalls.getCount() > 0) {
-            note("the harness stalled for " + Amounts.duration(stalls.getSum()) + " ("
-                    + Amounts.count(stalls.getCount(), "stall")
+            note("the harness stalled for " + Formats.duration(stalls.getSum()) + " ("
+                    + Formats.count(stalls.getCount(), "stall")
                     + " caused by suspension, garbage collection or CPU starvation);"
                     + " checkers treat a stall as a fault on all nodes");
         }
@@ -228,13 +228,13 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     }
 
     /** Returns the coverage of the run. Snapshots are counted only after the log is closed. */
-    Exposures exposures() {
-        return new Exposures(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
+    CoverageChecker coverage() {
+        return new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
     }
 
     @Override
     public Set<Coverage> missing() {
-        return exposures().never(recorder.history());
+        return coverage().uncovered(recorder.history());
     }
 
     @Override
@@ -244,11 +244,11 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
 
     /** Writes the verdict, then its known-bug label and the report. If either of those fails, the verdict stays. */
     RunOutcome conclude(CheckResult result, History history, Function<RunRecord, Optional<BugLabel>> recognition) {
-        RunInfo ended = info.endedAt(Instant.now());
-        directory.writeInfo(ended);
+        RunInfo finalInfo = info.endedAt(Instant.now());
+        directory.writeInfo(finalInfo);
         NodeLogScan.notes(directory.path()).forEach(this::note);
         directory.writeVerdict(result, List.copyOf(notes));
-        RunRecord record = record(ended, result, history);
+        RunRecord record = record(finalInfo, result, history);
         BugLabel label = null;
         try {
             label = recognition.apply(record).orElse(null);
@@ -261,7 +261,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         }
         if (!record.notes().equals(List.copyOf(notes))) {
             directory.writeVerdict(result, List.copyOf(notes), label);
-            record = record(ended, result, history);
+            record = record(finalInfo, result, history);
         }
         try {
             directory.writeReport(Report.html(record, directory.path().toString()));
@@ -270,14 +270,14 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
             // The page contains arbitrary responses of the system; an error in it must not lose the verdict.
             note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
             directory.writeVerdict(result, List.copyOf(notes), label);
-            record = record(ended, result, history);
+            record = record(finalInfo, result, history);
         }
         return new RunOutcome(directory.path(), result, record);
     }
 
-    private RunRecord record(RunInfo ended, CheckResult result, History history) {
+    private RunRecord record(RunInfo finalInfo, CheckResult result, History history) {
         return new RunRecord(
-                ended,
+                finalInfo,
                 history,
                 directory.readFaults(),
                 result,

@@ -4,10 +4,10 @@ import io.schism.harness.system.SystemType;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.FaultFamily;
-import io.schism.nemesis.run.Aiming;
+import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Aliases;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.workloads.Workload;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ public final class RunOptions {
             paramLabel = "NAME",
             completionCandidates = SystemNames.class,
             description = "System under test: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private String system = Systems.shipped().get(0).name();
+    private String system = Systems.builtIn().get(0).name();
 
     @Option(
             names = "--env",
@@ -91,7 +91,7 @@ public final class RunOptions {
                 "Fault frequency and severity: low, medium (default) or high.",
                 "Mean intervals: ${COMPLETION-CANDIDATES}."
             })
-    private String profile = Profile.NIGHTLY.word();
+    private String profile = Intensity.MEDIUM.id();
 
     @Option(
             names = "--targets",
@@ -204,7 +204,7 @@ public final class RunOptions {
     @Option(names = "--keep-data", description = "Keep the nodes' data in the run directory.")
     private boolean keepData;
 
-    private @Nullable SystemType ownSystem;
+    private @Nullable SystemType customSystem;
     private List<String> commandLine = List.of();
 
     /**
@@ -213,32 +213,34 @@ public final class RunOptions {
      * @throws IllegalArgumentException if a value is not allowed
      */
     public RunConfiguration build() {
-        SystemType type = ownSystem == null ? Systems.named(system) : ownSystem;
-        int count = nodes != null ? nodes : hosts.isEmpty() ? type.usualNodes() : hosts.size();
-        Workload doing = workload == null ? type.workloads().get(0) : type.workload(workload);
-        boolean aimed = aimed(doing);
+        SystemType type = customSystem == null ? Systems.named(system) : customSystem;
+        int count = nodes != null ? nodes : hosts.isEmpty() ? type.defaultNodeCount() : hosts.size();
+        Workload selectedWorkload = workload == null ? type.workloads().get(0) : type.workload(workload);
+        boolean targeted = targeted(selectedWorkload);
         return new RunConfiguration(
                 type,
                 environment,
                 hosts,
                 count,
-                doing.name(),
-                aimed ? Aiming.WORD : Objects.requireNonNullElseGet(faults, type::usualFaults),
+                selectedWorkload.name(),
+                targeted ? ScenarioScheduler.ID : Objects.requireNonNullElseGet(faults, type::defaultFaults),
                 optionalFaults || faults == null,
-                Profile.parse(profile),
+                Intensity.parse(profile),
                 targets.stream().map(Target::parse).collect(Collectors.toSet()),
                 Optional.ofNullable(faultInterval),
                 keepQuorum,
                 Optional.ofNullable(plan),
                 timeLimit,
-                rate == null ? doing.usualRate() : rate,
-                concurrency == null ? type.usualProcesses(doing) * count : processes(concurrency, count),
+                rate == null ? selectedWorkload.defaultRate() : rate,
+                concurrency == null
+                        ? type.defaultProcessesPerNode(selectedWorkload) * count
+                        : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
-                allSettings(aimed ? type.frequentSnapshots() : Map.of()),
+                allSettings(targeted ? type.frequentSnapshotSettings() : Map.of()),
                 Optional.ofNullable(program),
                 Optional.ofNullable(image),
-                callTimeout == null ? type.usualCallTimeout(doing, settings) : callTimeout,
+                callTimeout == null ? type.defaultCallTimeout(selectedWorkload, settings) : callTimeout,
                 readyTimeout,
                 checkBudget,
                 runs,
@@ -261,15 +263,18 @@ public final class RunOptions {
     /**
      * Returns whether faults are targeted. Some workloads default to that unless an option configures random faults.
      */
-    private boolean aimed(Workload doing) {
-        boolean drawn =
-                !profile.equals(Profile.NIGHTLY.word()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
-        if (Aiming.WORD.equals(faults) && drawn) {
+    private boolean targeted(Workload selectedWorkload) {
+        boolean randomFaultsConfigured =
+                !profile.equals(Intensity.MEDIUM.id()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
+        if (ScenarioScheduler.ID.equals(faults) && randomFaultsConfigured) {
             throw new IllegalArgumentException(
                     "--faults targeted chooses its own targets and timing; omit --intensity, --targets,"
                             + " --fault-interval and --keep-quorum");
         }
-        return plan == null && (faults == null ? doing.usuallyAimed() && !drawn : faults.equals(Aiming.WORD));
+        return plan == null
+                && (faults == null
+                        ? selectedWorkload.defaultsToTargetedFaults() && !randomFaultsConfigured
+                        : faults.equals(ScenarioScheduler.ID));
     }
 
     /** Merges run-specific defaults and node arguments into the settings, so that a replay uses them too. */
@@ -299,7 +304,7 @@ public final class RunOptions {
 
     /** Selects a system that is not registered in the catalog. */
     public RunOptions system(SystemType type) {
-        this.ownSystem = type;
+        this.customSystem = type;
         return this;
     }
 
@@ -379,13 +384,13 @@ public final class RunOptions {
         return this;
     }
 
-    public RunOptions callTimeout(Duration deadline) {
-        this.callTimeout = deadline;
+    public RunOptions callTimeout(Duration timeout) {
+        this.callTimeout = timeout;
         return this;
     }
 
-    public RunOptions runs(Path folder) {
-        this.runs = folder;
+    public RunOptions runs(Path directory) {
+        this.runs = directory;
         return this;
     }
 
@@ -400,8 +405,8 @@ public final class RunOptions {
     }
 
     /** Sets the command that reproduces the run. */
-    public RunOptions commandLine(List<String> words) {
-        this.commandLine = words;
+    public RunOptions commandLine(List<String> commandArguments) {
+        this.commandLine = commandArguments;
         return this;
     }
 
@@ -409,14 +414,14 @@ public final class RunOptions {
     private static final class SystemNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Systems.shipped().stream().map(SystemType::name).iterator();
+            return Systems.builtIn().stream().map(SystemType::name).iterator();
         }
     }
 
     private static final class WorkloadNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Systems.shipped().stream()
+            return Systems.builtIn().stream()
                     .flatMap(type -> type.workloads().stream())
                     .map(Workload::name)
                     .distinct()
@@ -436,8 +441,8 @@ public final class RunOptions {
     private static final class ProfileNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Arrays.stream(Profile.values())
-                    .map(profile -> profile.word() + " (a fault every "
+            return Arrays.stream(Intensity.values())
+                    .map(profile -> profile.id() + " (a fault every "
                             + profile.interval().toSeconds() + " s)")
                     .iterator();
         }
@@ -446,14 +451,14 @@ public final class RunOptions {
     private static final class TargetNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Arrays.stream(Target.values()).map(Target::word).iterator();
+            return Arrays.stream(Target.values()).map(Target::id).iterator();
         }
     }
 
     private static final class SettingNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Systems.shipped().stream().map(SettingNames::of).iterator();
+            return Systems.builtIn().stream().map(SettingNames::of).iterator();
         }
 
         private static String of(SystemType system) {

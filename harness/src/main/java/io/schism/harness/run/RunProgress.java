@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The live status of a run: its phase, operation counts and active faults. Thread-safe. */
 public final class RunProgress {
     private final Map<Integer, String> faults = new ConcurrentSkipListMap<>();
-    private volatile Entered entered = new Entered(Phase.STARTING, System.nanoTime());
+    private volatile PhaseStart phaseStart = new PhaseStart(Phase.STARTING, System.nanoTime());
     private volatile @Nullable Engine engine;
     private volatile @Nullable Duration stoppedAfter;
 
@@ -30,20 +30,20 @@ public final class RunProgress {
         STOPPING("stopping the nodes"),
         CHECKING("checking");
 
-        private final String words;
+        private final String label;
 
-        Phase(String words) {
-            this.words = words;
+        Phase(String label) {
+            this.label = label;
         }
 
         @Override
         public String toString() {
-            return words;
+            return label;
         }
     }
 
     void enter(Phase phase) {
-        entered = new Entered(phase, System.nanoTime());
+        phaseStart = new PhaseStart(phase, System.nanoTime());
     }
 
     /** Records a request to stop the run early. */
@@ -61,12 +61,12 @@ public final class RunProgress {
         return Objects.requireNonNullElse(stoppedAfter, Duration.ZERO);
     }
 
-    void follow(Engine driving) {
-        engine = driving;
+    void follow(Engine currentEngine) {
+        engine = currentEngine;
     }
 
     /** Wraps a listener to track the active faults. */
-    Consumer<FaultEvent> noting(Consumer<FaultEvent> listener) {
+    Consumer<FaultEvent> tracking(Consumer<FaultEvent> listener) {
         return event -> {
             int id = event.planned().id();
             if (event.what() instanceof Begun) {
@@ -80,12 +80,12 @@ public final class RunProgress {
 
     /** Returns the current phase. */
     public Phase phase() {
-        return entered.phase;
+        return phaseStart.phase;
     }
 
     /** Returns the time spent in the current phase. */
     public Duration inPhase() {
-        return Duration.ofNanos(System.nanoTime() - entered.at);
+        return Duration.ofNanos(System.nanoTime() - phaseStart.at);
     }
 
     /** Returns the names of the active faults, in plan order. */
@@ -98,5 +98,5 @@ public final class RunProgress {
         return Optional.ofNullable(engine).map(Engine::progress);
     }
 
-    private record Entered(Phase phase, long at) {}
+    private record PhaseStart(Phase phase, long at) {}
 }

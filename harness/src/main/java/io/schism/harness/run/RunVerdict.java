@@ -1,9 +1,9 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.harness.environment.EnvironmentException;
@@ -26,7 +26,7 @@ final class RunVerdict {
     private final List<Checker> checkers = new ArrayList<>();
 
     /** Records a problem that prevents a valid verdict. */
-    void doubt(String what, String reason) {
+    void addUnknown(String what, String reason) {
         findings.add(CheckResult.unknown(what, reason));
     }
 
@@ -36,13 +36,13 @@ final class RunVerdict {
     }
 
     /** Records a violation that the history alone does not show. */
-    void found(CheckResult violation) {
+    void addViolation(CheckResult violation) {
         findings.add(violation);
     }
 
     /** Records the loss of the environment. It comes first because it explains any other problem. */
-    void lost(String why) {
-        findings.add(0, CheckResult.unknown("environment", why));
+    void environmentLost(String message) {
+        findings.add(0, CheckResult.unknown("environment", message));
     }
 
     /** Records an internal failure of the environment. It comes first because it may explain everything else. */
@@ -58,31 +58,31 @@ final class RunVerdict {
     }
 
     /** Records the end of a workload phase. A phase that ended early makes the verdict unknown. */
-    void ended(PhaseEnd end, RunProgress progress, Duration timeLimit) {
+    void phaseEnded(PhaseEnd end, RunProgress progress, Duration timeLimit) {
         if (end.reason() == PhaseEnd.Reason.BROKEN) {
-            doubt("engine", end.problem().orElse("the workload was aborted"));
+            addUnknown("engine", end.problem().orElse("the workload was aborted"));
         }
         if (end.reason() == PhaseEnd.Reason.STOPPED && progress.stopped()) {
-            doubt(
+            addUnknown(
                     "stopped",
                     progress.phase() == Phase.RUNNING
                             ? "the run was stopped after "
-                                    + Amounts.duration(progress.stoppedAfter().toNanos()) + " of "
-                                    + Amounts.duration(timeLimit.toNanos())
+                                    + Formats.duration(progress.stoppedAfter().toNanos()) + " of "
+                                    + Formats.duration(timeLimit.toNanos())
                             : "the run was stopped before the final reads completed");
         }
     }
 
     /** Records that an exception aborted the run, which prevents a valid verdict, and returns the reason. */
-    String brokeOff(Throwable failed) {
-        StackTraceElement[] trace = failed.getStackTrace();
+    String aborted(Throwable failure) {
+        StackTraceElement[] trace = failure.getStackTrace();
         // An EnvironmentException carries its own hint. Anything else is a harness bug, so include its location.
-        String what = failed instanceof EnvironmentException
-                ? String.valueOf(failed.getMessage())
-                : failed + (trace.length == 0 ? "" : ", at " + trace[0]);
-        String why = "the run was aborted: " + Heap.exhaustion(failed).orElse(what);
-        harnessFailed(why);
-        return why;
+        String what = failure instanceof EnvironmentException
+                ? String.valueOf(failure.getMessage())
+                : failure + (trace.length == 0 ? "" : ", at " + trace[0]);
+        String message = "the run was aborted: " + Heap.exhaustion(failure).orElse(what);
+        harnessFailed(message);
+        return message;
     }
 
     /**
@@ -93,21 +93,22 @@ final class RunVerdict {
     void faults(NemesisSummary summary, Optional<String> missing) {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("planned", summary.planned());
-        details.put("begun", summary.begun());
-        details.put("verified", summary.proved());
+        details.put("begun", summary.injected());
+        details.put("verified", summary.verified());
         details.put("healed", summary.healed());
         details.put("skipped", summary.skipped());
-        details.put("unverified", summary.unproved());
+        details.put("unverified", summary.unverified());
         Map<String, @Nullable Object> latencies = new LinkedHashMap<>();
         summary.latencies().keySet().forEach(family -> latencies.put(family, summary.medianMillis(family)));
         details.put("medianInjectionMs", latencies);
-        Map<String, @Nullable Object> slowest = new LinkedHashMap<>();
-        summary.latencies().keySet().forEach(family -> slowest.put(family, summary.slowestMillis(family)));
-        details.put("maxInjectionMs", slowest);
+        Map<String, @Nullable Object> maxLatencies = new LinkedHashMap<>();
+        summary.latencies().keySet().forEach(family -> maxLatencies.put(family, summary.slowestMillis(family)));
+        details.put("maxInjectionMs", maxLatencies);
         details.put(
-                "problems", summary.problems().stream().map(Problem::sentence).toList());
-        boolean complete = summary.sound() && missing.isEmpty();
-        String reason = (summary.sound() ? missing.map(what -> what + "; ").orElse("") : "") + summary.sentence();
+                "problems", summary.problems().stream().map(Problem::message).toList());
+        boolean complete = summary.hasNoProblems() && missing.isEmpty();
+        String reason =
+                (summary.hasNoProblems() ? missing.map(what -> what + "; ").orElse("") : "") + summary.describe();
         findings.add(CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details));
     }
 
@@ -117,8 +118,8 @@ final class RunVerdict {
     }
 
     /** Checks the history and combines the results with the recorded findings. */
-    CheckResult judge(List<Checker> ofWorkload, History history, Budget budget) {
-        List<Checker> all = new ArrayList<>(ofWorkload);
+    CheckResult check(List<Checker> workloadCheckers, History history, Budget budget) {
+        List<Checker> all = new ArrayList<>(workloadCheckers);
         all.addAll(checkers);
         return new CombinedChecker("run", all, findings).check(history, budget);
     }

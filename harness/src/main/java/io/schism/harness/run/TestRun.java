@@ -1,9 +1,9 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.harness.bugs.Recognition;
@@ -43,10 +43,10 @@ public final class TestRun {
     /** The engine waits this much longer than the client, whose own timeout error is more informative. */
     private static final Duration CALL_GRACE = Duration.ofSeconds(2);
 
-    private static final Duration FINAL_LIMIT = Duration.ofSeconds(30);
+    private static final Duration FINAL_READS_TIMEOUT = Duration.ofSeconds(30);
 
     private final RunConfiguration configuration;
-    private final Consumer<String> narrator;
+    private final Consumer<String> progressLog;
     private final Workload workload;
     private final WorkloadOptions options;
     private final TestedSystem system;
@@ -58,16 +58,17 @@ public final class TestRun {
     /**
      * Prepares a run without starting nodes or writing files. It may pull an image and query its version.
      *
-     * @param narrator receives one-line progress messages
+     * @param progressLog receives one-line progress messages
      * @throws IllegalArgumentException if the configuration is invalid
      * @throws EnvironmentException if a required binary or image is missing
      */
-    public TestRun(RunConfiguration configuration, Consumer<String> narrator) {
-        this.narrator = narrator;
+    public TestRun(RunConfiguration configuration, Consumer<String> progressLog) {
+        this.progressLog = progressLog;
         this.workload = configuration.system().workload(configuration.workload());
         this.configuration = configuration;
         this.planning = new FaultPlanning(configuration);
-        this.system = RunFacts.system(configuration, workload, planning.needs().contains(Control.VERSIONS), narrator);
+        this.system =
+                RunFacts.system(configuration, workload, planning.needs().contains(Control.VERSIONS), progressLog);
         this.options = RunFacts.workload(configuration, system);
         // Fail early if the workload rejects these options.
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
@@ -86,70 +87,70 @@ public final class TestRun {
         RunStore store = RunStore.at(configuration.runs());
         RunInfo info = RunFacts.of(configuration, system, options.concurrency());
         RunDirectory directory = store.create(info);
-        narrator.accept("run " + directory.path() + ", seed " + configuration.seed());
+        progressLog.accept("run " + directory.path() + ", seed " + configuration.seed());
         RunLog log = null;
         try {
             boolean disks = planning.needs().contains(Control.DISKS);
-            Environment environment = Environments.create(configuration, system, directory.path(), disks, narrator);
+            Environment environment = Environments.create(configuration, system, directory.path(), disks, progressLog);
             try {
                 Controls controls = planning.controls(environment, system);
-                FaultPlanning.Faults faults = planning.faults(controls, narrator);
+                FaultPlanning.Faults faults = planning.faults(controls, progressLog);
                 environment.prepare(faults.needs());
                 startCluster(environment, directory);
                 log = RunLog.open(directory, info);
-                system.historyBegins(log.nanos());
+                system.onHistoryStart(log.nanos());
                 log.watchRoles(system, environment);
                 JvmWatchdog watchdog = JvmWatchdog.start(
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);
                 try (watchdog) {
-                    drive(environment, controls, faults, log, verdict, watchdog);
+                    runWorkload(environment, controls, faults, log, verdict, watchdog);
                 } finally {
                     watchdog.memoryShortage().ifPresent(verdict::harnessFailed);
                     recordInternalFailure(watchdog.failure(), log, verdict);
                 }
             } finally {
-                environment.lost().ifPresent(verdict::lost);
+                environment.lossReason().ifPresent(verdict::environmentLost);
                 recordInternalFailure(environment.internalFailure(), log, verdict);
                 tearDown(environment, log);
             }
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException failure) {
             if (log == null) {
-                system.conclude(); // its recordings may explain the failure
-                throw unbegun(failed, store, directory);
+                system.finish(); // its recordings may explain the failure
+                throw setupFailure(failure, store, directory);
             }
-            brokeOff(failed, log, verdict);
-        } catch (Error failed) {
+            recordAbort(failure, log, verdict);
+        } catch (Error failure) {
             if (log == null) {
-                throw failed;
+                throw failure;
             }
-            brokeOff(failed, log, verdict);
+            recordAbort(failure, log, verdict);
         } finally {
             if (log != null) {
                 log.close();
             }
         }
-        return judge(log, verdict);
+        return check(log, verdict);
     }
 
     /**
      * Returns the exception for a failure during setup. Removes the run directory after a usage error or a stop
      * request.
      */
-    private RuntimeException unbegun(RuntimeException failed, RunStore store, RunDirectory directory) {
-        if (progress.stopped() || failed instanceof IllegalArgumentException) {
+    private RuntimeException setupFailure(RuntimeException failure, RunStore store, RunDirectory directory) {
+        if (progress.stopped() || failure instanceof IllegalArgumentException) {
             store.discard(directory);
         }
         // After a stop request, the failure was most likely caused by the interrupt.
         return progress.stopped()
-                ? new EnvironmentException("stopped before the cluster was ready; there is nothing to check", failed)
-                : failed;
+                ? new EnvironmentException("stopped before the cluster was ready; there is nothing to check", failure)
+                : failure;
     }
 
     /** Records a harness failure. The history so far is still checked, but the verdict cannot be valid. */
-    private void brokeOff(Throwable failed, RunLog log, RunVerdict verdict) {
-        String why = verdict.brokeOff(failed);
-        narrator.accept(why);
-        log.note(why + "; the history up to that point was checked");
+    private void recordAbort(Throwable failure, RunLog log, RunVerdict verdict) {
+        String reason = verdict.aborted(failure);
+        progressLog.accept(reason);
+        log.note(reason + "; the history up to that point was checked");
     }
 
     /**
@@ -158,19 +159,19 @@ public final class TestRun {
      */
     public void stop() {
         progress.stop();
-        Engine running = engine;
+        Engine currentEngine = engine;
         Thread thread = runner;
-        if (running != null) {
-            running.stop();
+        if (currentEngine != null) {
+            currentEngine.stop();
         } else if (thread != null) {
             thread.interrupt();
         }
     }
 
     private void stopEngine() {
-        Engine running = engine;
-        if (running != null) {
-            running.stop();
+        Engine currentEngine = engine;
+        if (currentEngine != null) {
+            currentEngine.stop();
         }
     }
 
@@ -180,15 +181,15 @@ public final class TestRun {
     }
 
     private void startCluster(Environment environment, RunDirectory directory) {
-        narrator.accept("starting " + system.name() + " on " + Amounts.count(configuration.nodes(), "node") + " ("
+        progressLog.accept("starting " + system.name() + " on " + Formats.count(configuration.nodes(), "node") + " ("
                 + environment.name() + ")");
         system.prepare(directory.path());
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
-        narrator.accept(system.knowsLeader() ? "ready, leader is " + leader : "ready");
+        progressLog.accept(system.knowsLeader() ? "ready, leader is " + leader : "ready");
     }
 
-    private void drive(
+    private void runWorkload(
             Environment environment,
             Controls controls,
             FaultPlanning.Faults faults,
@@ -197,42 +198,52 @@ public final class TestRun {
             JvmWatchdog watchdog) {
         EngineOptions limits = EngineOptions.of(options.concurrency(), configuration.seed())
                 .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
-        try (Engine driving = new Engine(
-                        workload, system.stores(environment, configuration.callTimeout()), limits, log.recorder());
-                Nemesis nemesis = planning.nemesis(controls, log::nanos, progress.noting(log::fault));
+        try (Engine workloadEngine = new Engine(
+                        workload,
+                        system.sessionFactory(environment, configuration.callTimeout()),
+                        limits,
+                        log.recorder());
+                Nemesis nemesis = planning.nemesis(controls, log::nanos, progress.tracking(log::fault));
                 @Nullable ReplicaWatch replicas = log.watch(system, environment)) {
-            engine = driving;
+            engine = workloadEngine;
             if (progress.stopped() || watchdog.threadDied()) {
-                driving.stop(); // stop() was called before the engine existed
+                workloadEngine.stop(); // stop() was called before the engine existed
             }
-            progress.follow(driving);
+            progress.follow(workloadEngine);
             environment.onLoss(() -> {
-                environment.lost().ifPresent(why -> narrator.accept("lost contact with the cluster: " + why));
-                driving.stop();
+                environment
+                        .lossReason()
+                        .ifPresent(reason -> progressLog.accept("lost contact with the cluster: " + reason));
+                workloadEngine.stop();
             });
-            narrator.accept("running " + workload.name() + " " + faults.words());
+            progressLog.accept("running " + workload.name() + " " + faults.description());
             progress.enter(Phase.RUNNING);
             faults.start().accept(nemesis, log);
-            try (@Nullable LaggingNode lag = planning.lag(controls, workload)) {
-                verdict.ended(driving.run(workload.pacedGenerator(options)), progress, configuration.timeLimit());
+            try (@Nullable LaggingNode lag = planning.startLaggingNode(controls, workload)) {
+                verdict.phaseEnded(
+                        workloadEngine.run(workload.pacedGenerator(options)), progress, configuration.timeLimit());
             }
             progress.enter(Phase.HEALING);
             nemesis.stop();
             verdict.faults(nemesis.summary(), planning.missing(nemesis.summary()));
-            nemesis.summary().leftOutInWords().forEach(left -> log.note("skipped " + left));
-            if (environment.lost().isPresent() || watchdog.threadDied()) {
+            nemesis.summary().describeSkipped().forEach(skipped -> log.note("skipped " + skipped));
+            if (environment.lossReason().isPresent() || watchdog.threadDied()) {
                 return;
             }
             awaitRecovery(environment, controls, log, verdict);
-            if (environment.lost().isPresent() || watchdog.threadDied()) {
+            if (environment.lossReason().isPresent() || watchdog.threadDied()) {
                 return;
             }
             progress.enter(Phase.FINAL_READS);
-            Generator last = workload.finalGenerator(options, log.recorder().history());
-            long begun = System.nanoTime();
-            verdict.ended(driving.run(Generators.timeLimit(FINAL_LIMIT, last)), progress, configuration.timeLimit());
-            if (System.nanoTime() - begun > FINAL_LIMIT.toNanos()) {
-                log.note("the final reads did not finish within " + FINAL_LIMIT.toSeconds() + " s");
+            Generator finalReads =
+                    workload.finalGenerator(options, log.recorder().history());
+            long startNanos = System.nanoTime();
+            verdict.phaseEnded(
+                    workloadEngine.run(Generators.timeLimit(FINAL_READS_TIMEOUT, finalReads)),
+                    progress,
+                    configuration.timeLimit());
+            if (System.nanoTime() - startNanos > FINAL_READS_TIMEOUT.toNanos()) {
+                log.note("the final reads did not finish within " + FINAL_READS_TIMEOUT.toSeconds() + " s");
             }
             if (replicas != null) {
                 replicas.conclude();
@@ -246,23 +257,23 @@ public final class TestRun {
             Readmission.await(controls, log, () -> Readiness.await(environment, system, configuration.readyTimeout()));
         } catch (RuntimeException e) {
             // Only the first line is used: the rest may be a log tail, and the full log is in the run directory.
-            String message = environment.lost().orElse(String.valueOf(e.getMessage()));
-            Optional<String> diagnosis = environment.lost().isPresent()
+            String message = environment.lossReason().orElse(String.valueOf(e.getMessage()));
+            Optional<String> diagnosis = environment.lossReason().isPresent()
                     ? Optional.empty()
                     : RecoveryFailure.diagnose(
                             environment, system, FaultPeriod.in(log.recorder().history()));
-            String why = "the cluster did not recover: "
+            String reason = "the cluster did not recover: "
                     + message.lines().findFirst().orElse(message);
-            log.note(why + "; see the logs under nodes/");
-            verdict.notRecovered(diagnosis.orElse(why));
-            log.unsavedWrites(environment.nodes()).ifPresent(verdict::found);
+            log.note(reason + "; see the logs under nodes/");
+            verdict.notRecovered(diagnosis.orElse(reason));
+            log.unsavedWrites(environment.nodes()).ifPresent(verdict::addViolation);
         }
     }
 
     private static void recordInternalFailure(
-            Optional<InternalFailure> occurred, @Nullable RunLog log, RunVerdict verdict) {
+            Optional<InternalFailure> internalFailure, @Nullable RunLog log, RunVerdict verdict) {
         if (log != null) {
-            occurred.ifPresent(failure -> {
+            internalFailure.ifPresent(failure -> {
                 log.internalFailure(failure);
                 verdict.internalFailure(failure);
             });
@@ -277,10 +288,10 @@ public final class TestRun {
             environment.close();
         } catch (RuntimeException e) {
             // Report a teardown failure without losing the verdict.
-            String sentence = "teardown failed: " + e.getMessage();
-            narrator.accept(sentence);
+            String message = "teardown failed: " + e.getMessage();
+            progressLog.accept(message);
             if (log != null) {
-                log.note(sentence);
+                log.note(message);
             }
         } finally {
             if (interrupted) {
@@ -289,16 +300,16 @@ public final class TestRun {
         }
     }
 
-    private RunOutcome judge(RunLog log, RunVerdict verdict) {
+    private RunOutcome check(RunLog log, RunVerdict verdict) {
         History history = log.history();
-        system.conclude().forEach(verdict::add);
-        verdict.add(log.exposures());
+        system.finish().forEach(verdict::add);
+        verdict.add(log.coverage());
         progress.enter(Phase.CHECKING);
-        narrator.accept("checking " + Amounts.count(history.invocations(), "operation"));
+        progressLog.accept("checking " + Formats.count(history.invocations(), "operation"));
         List<Checker> checkers =
-                workload.runCheckers(options, configuration.system().promise(configuration.settings()));
+                workload.runCheckers(options, configuration.system().guarantees(configuration.settings()));
         Budget budget = Budget.ofDefaults().withTime(configuration.checkBudget());
-        CheckResult result = verdict.judge(checkers, history, budget);
+        CheckResult result = verdict.check(checkers, history, budget);
         return log.conclude(result, history, run -> Recognition.label(run, checkers, budget));
     }
 }

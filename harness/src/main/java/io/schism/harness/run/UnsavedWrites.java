@@ -1,11 +1,11 @@
 package io.schism.harness.run;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Findings;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.target.Node;
 import java.util.List;
@@ -40,17 +40,17 @@ final class UnsavedWrites {
     private record Loss(long stalled, long dead, List<Node> nodes) {}
 
     /** Records the event if it is evidence of a power failure or belongs to a membership fault. */
-    void note(FaultEvent event) {
+    void record(FaultEvent event) {
         if (event.planned().fault().equals("membership")) {
             othersMayHaveJoined = true;
         }
-        if (event.what() instanceof FaultEvent.Evidence proof
-                && proof.happened()
-                && proof.measures().get(Proof.UNSYNCED_FOR) instanceof Long nanos) {
-            List<Node> losers = event.targets().stream()
-                    .filter(node -> proof.measures().get(node.name()) instanceof Long bytes && bytes > 0)
+        if (event.what() instanceof FaultEvent.Evidence evidence
+                && evidence.verified()
+                && evidence.measurements().get(Verification.UNSYNCED_FOR) instanceof Long nanos) {
+            List<Node> affectedNodes = event.targets().stream()
+                    .filter(node -> evidence.measurements().get(node.name()) instanceof Long bytes && bytes > 0)
                     .toList();
-            losses.putIfAbsent(event.id(), new Loss(event.time() - nanos, event.time(), losers));
+            losses.putIfAbsent(event.id(), new Loss(event.time() - nanos, event.time(), affectedNodes));
         }
     }
 
@@ -59,30 +59,30 @@ final class UnsavedWrites {
      *
      * @param nodes all nodes of the cluster
      */
-    Optional<CheckResult> in(History history, List<Node> nodes) {
-        Findings findings = new Findings("durability");
+    Optional<CheckResult> findViolation(History history, List<Node> nodes) {
+        ViolationCollector findings = new ViolationCollector("durability");
         for (Loss loss : losses.values()) {
             if (!othersMayHaveJoined && loss.nodes().containsAll(nodes)) {
                 find(history, loss, findings);
             }
         }
-        return Optional.of(findings.result(Map.of(), null, "")).filter(found -> found.verdict() == Verdict.INVALID);
+        return Optional.of(findings.result(Map.of(), null, "")).filter(result -> result.verdict() == Verdict.INVALID);
     }
 
-    private static void find(History history, Loss loss, Findings findings) {
+    private static void find(History history, Loss loss, ViolationCollector findings) {
         for (int i = 0; i < history.size(); i++) {
-            Operation answer = history.get(i);
-            if (!answer.ofClient() || answer.type() != Operation.Type.OK || !WRITES.contains(answer.f())) {
+            Operation completion = history.get(i);
+            if (!completion.ofClient() || completion.type() != Operation.Type.OK || !WRITES.contains(completion.f())) {
                 continue;
             }
-            Operation sent = history.get(history.pairOf(i));
-            if (sent.time() > loss.stalled() && answer.time() < loss.dead()) {
+            Operation invocation = history.get(history.pairOf(i));
+            if (invocation.time() > loss.stalled() && completion.time() < loss.dead()) {
                 findings.add(
                         "unsynced-write",
-                        "Unsynced write: " + answer.f() + " " + answer.origin()
+                        "Unsynced write: " + completion.f() + " " + completion.origin()
                                 + " was invoked and acknowledged while fsync was blocked on all nodes,"
                                 + " and was lost in the power failure that followed",
-                        List.of(sent, answer),
+                        List.of(invocation, completion),
                         Map.of());
             }
         }

@@ -19,13 +19,13 @@ class EngineBenchmarkTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 1_024})
-    void measuresAndLeavesNothingBehind(int concurrency) throws IOException {
+    void reportsMetricsAndDeletesHistory(int concurrency) throws IOException {
         EngineBenchmark.Row row = EngineBenchmark.run(concurrency, Duration.ofMillis(100), directory);
         assertThat(row.operations()).isPositive();
         assertThat(row.bytes()).isPositive();
         assertThat(row.p99Micros()).isGreaterThanOrEqualTo(row.medianMicros());
-        try (Stream<Path> left = Files.list(directory)) {
-            assertThat(left).isEmpty();
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files).isEmpty();
         }
     }
 }

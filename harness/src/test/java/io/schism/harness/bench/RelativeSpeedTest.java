@@ -13,16 +13,16 @@ class RelativeSpeedTest {
         List<Double> one =
                 IntStream.rangeClosed(1, 100).mapToObj(i -> i / 100.0).toList();
 
-        RelativeSpeed share = RelativeSpeed.of(one, Collections.nCopies(100, 1.0));
+        RelativeSpeed speed = RelativeSpeed.of(one, Collections.nCopies(100, 1.0));
 
-        assertThat(share).isEqualTo(new RelativeSpeed(0.41, 0.51, 0.60));
+        assertThat(speed).isEqualTo(new RelativeSpeed(0.41, 0.51, 0.60));
     }
 
     @Test
-    void comparesNeighbouringSlicesAndUsesTheExtremesAsBoundsOfAFew() {
-        RelativeSpeed share =
+    void usesExtremesAsBoundsWhenSampleIsSmall() {
+        RelativeSpeed speed =
                 RelativeSpeed.of(List.of(9.0, 90.0, 5.0, 8.0, 10.0), List.of(10.0, 100.0, 10.0, 10.0, 10.0));
 
-        assertThat(share).isEqualTo(new RelativeSpeed(0.5, 0.9, 1));
+        assertThat(speed).isEqualTo(new RelativeSpeed(0.5, 0.9, 1));
     }
 }

@@ -3,7 +3,7 @@ package io.schism.harness.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class FoundBugsTest {
 
     @BeforeAll
     static void needsMavenCentral() throws Exception {
-        Needs.program("mvn", "maven");
+        Requires.program("mvn", "maven");
         copyProject();
         Run listing = Run.of("compile", "exec:java");
         assumeFalse(
@@ -44,7 +44,7 @@ final class FoundBugsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"stale-read", "late-answers", "lost-write", "diverged-follower", "leader-without-followers"})
-    void showsTheBugAndNotInItsControl(String bug) throws Exception {
+    void reproducesBugAndPassesControlRun(String bug) throws Exception {
         Run reproduction = Run.of("exec:java", "-Dbug=" + bug);
         for (int attempt = 1; attempt < ATTEMPTS && reproduction.exitCode() == 1; attempt++) {
             reproduction = Run.of("exec:java", "-Dbug=" + bug);

@@ -105,7 +105,7 @@ class RecognitionTest {
     }
 
     @Test
-    void confirmsSerializableReadsUnlessAWriteIsLostForGood() {
+    void confirmsSerializableReadsUnlessAWriteIsLost() {
         fault("partition", "");
         call("a", 0, 10, "write", 4L, 4L);
         call("a", 0, 18, "write", 5L, 5L);
@@ -134,19 +134,19 @@ class RecognitionTest {
         "3.7.5,  pause,     10, 60, resembles etcd-leases-after-pause",
         "3.4.23, disk,      10, 60, resembles etcd-renewed-leases"
     })
-    void confirmsAnEndedLeaseOnlyIfTheOldLeaderCanHaveRevokedIt(
-            String version, String fault, double granted, long ttlSeconds, String expected) {
+    void confirmsEarlyExpiryOnlyIfOldLeaderCouldHaveRevokedLease(
+            String version, String fault, double grantSecond, long ttlSeconds, String expected) {
         fault(fault, fault.equals("disk") ? "slow-fsync" : "");
-        endedLease("a", granted, ttlSeconds, 22.5);
+        expiredLease("a", grantSecond, ttlSeconds, 22.5);
 
         assertThat(outcome("etcd", Map.of("version", version))).isEqualTo(expected);
     }
 
     @Test
-    void doesNotConfirmAnEndedLeaseAfterAnotherElection() {
+    void doesNotConfirmEarlyExpiryAfterAnotherElection() {
         fault("pause", "");
         roles.add(role("n2", 22.2, Role.LEADER, 4));
-        endedLease("a", 10, 2, 22.5);
+        expiredLease("a", 10, 2, 22.5);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
     }
@@ -155,17 +155,17 @@ class RecognitionTest {
     void examinesTheViolationsThatTheReportOnlyCounts() {
         fault("pause", "");
         for (int i = 0; i < 12; i++) {
-            endedLease("k" + i, 10 + i * 0.1, 2, 22.5 + i * 0.1);
+            expiredLease("k" + i, 10 + i * 0.1, 2, 22.5 + i * 0.1);
         }
         assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
 
-        endedLease("long after the pause", 12, 2, 50);
+        expiredLease("long after the pause", 12, 2, 50);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
     }
 
     @Test
-    void confirmsALeaseThatTheReplayCheckerSawEnd() {
+    void confirmsEarlyExpiryFoundByReplayChecker() {
         checker = new Replay();
         fault("pause", "");
         Map<String, Object> lease = Map.of("at", 1L, "lease", 7L, "seconds", 2L);
@@ -180,12 +180,12 @@ class RecognitionTest {
 
     @ParameterizedTest
     @CsvSource({"13, etcd-lock-unfenced", "11, resembles etcd-lock-unfenced"})
-    void confirmsTwoLockHoldersOnlyAfterTheLeaseCanHaveExpired(double taken, String expected) {
+    void confirmsTwoLockHoldersOnlyAfterTheLeaseCanHaveExpired(double acquireSecond, String expected) {
         checker = new MutualExclusion();
         workload = "lock";
         call(null, 0, 10, "acquire", null, 1L);
-        call(null, 1, taken, "acquire", null, 2L);
-        call(null, 1, taken + 0.5, "release", null, null);
+        call(null, 1, acquireSecond, "acquire", null, 2L);
+        call(null, 1, acquireSecond + 0.5, "release", null, null);
         call(null, 0, 15, "release", null, null);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
@@ -263,10 +263,10 @@ class RecognitionTest {
     void everyLabelLinksToItsDocumentationAndCanBeAccepted() throws IOException {
         List<String> page = Files.readAllLines(Path.of("../docs/reference/bugs.md"));
 
-        assertThat(BugLedger.recognizable()).isNotEmpty().allSatisfy(bug -> {
+        assertThat(KnownBugs.recognizable()).isNotEmpty().allSatisfy(bug -> {
             assertThat(page).contains("## " + bug.id());
             assertThat(bug.workaround()).matches("(run with|leave out) --.+|read .+");
-            assertThat(BugLedger.requireKnown(bug.id())).isEqualTo(bug.id());
+            assertThat(KnownBugs.requireKnown(bug.id())).isEqualTo(bug.id());
         });
     }
 
@@ -280,11 +280,11 @@ class RecognitionTest {
                 Map.of("at", from + events.size() - 1, "changes", events, "previous", previous));
     }
 
-    private void endedLease(String key, double granted, long ttlSeconds, double gone) {
+    private void expiredLease(String key, double grantSecond, long ttlSeconds, double expirySecond) {
         checker = new Lease(Duration.ofSeconds(10));
-        call(key, 0, granted, "grant", Map.of("ttl", ttlSeconds * 1_000), null);
-        call(key, 0, gone - 0.45, "keep-alive", null, null);
-        call(key, 1, gone, "read", null, false);
+        call(key, 0, grantSecond, "grant", Map.of("ttl", ttlSeconds * 1_000), null);
+        call(key, 0, expirySecond - 0.45, "keep-alive", null, null);
+        call(key, 1, expirySecond, "read", null, false);
     }
 
     /** A write at the new leader is acknowledged, and a later read by this process misses it. */

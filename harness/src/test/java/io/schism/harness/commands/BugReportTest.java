@@ -30,8 +30,7 @@ class BugReportTest {
         "SUSPECTED,  70,    0, false",
         "SUSPECTED,  0,     1, false",
     })
-    void comparesTheRunsWithWhatTheRowExpects(
-            Expected expected, String attemptExits, int controlExit, boolean asExpected) {
+    void comparesRunsWithExpectedOutcome(Expected expected, String attemptExits, int controlExit, boolean asExpected) {
         BugReport report = report(expected, attemptExits, controlExit);
 
         assertThat(report.asExpected()).isEqualTo(asExpected);
@@ -39,16 +38,16 @@ class BugReportTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0, false", "1, 2, false", "2 2, 0, false", "70, 0, false", "2 0, 0, true", "1, 1, true"})
-    void isContradictedOnlyByDefiniteVerdicts(String attemptExits, int controlExit, boolean contradicted) {
-        assertThat(report(Expected.REPRODUCED, attemptExits, controlExit).contradicted())
-                .isEqualTo(contradicted);
+    void isUnexpectedOnlyForDefiniteVerdicts(String attemptExits, int controlExit, boolean unexpected) {
+        assertThat(report(Expected.REPRODUCED, attemptExits, controlExit).unexpected())
+                .isEqualTo(unexpected);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 0, false", "0, 0, false", "2, 1, false", "70, 0, true", "1, 70, true", "64, 0, true"})
-    void knowsWhenASideCouldNotBeRun(String attemptExits, int controlExit, boolean broken) {
-        assertThat(report(Expected.REPRODUCED, attemptExits, controlExit).broken())
-                .isEqualTo(broken);
+    void isBrokenWhenARunCouldNotStart(String attemptExits, int controlExit, boolean hasError) {
+        assertThat(report(Expected.REPRODUCED, attemptExits, controlExit).hasError())
+                .isEqualTo(hasError);
     }
 
     @ParameterizedTest
@@ -57,16 +56,17 @@ class BugReportTest {
         "1,       '1 of 1 runs invalid, 10 s'",
         "0 1 1 1, '3 of 4 runs invalid, 30 s'",
     })
-    void givesTheMedianOfTheConvictedRuns(String attemptExits, String figures) {
-        assertThat(report(Expected.REPRODUCED, attemptExits, 0).measured().words())
-                .isEqualTo(figures);
+    void reportsMedianTimeOfInvalidRuns(String attemptExits, String description) {
+        assertThat(report(Expected.REPRODUCED, attemptExits, 0).measured().describe())
+                .isEqualTo(description);
     }
 
     @Test
-    void saysWhenTheFirstContradictionWasComplete() {
-        assertThat(report(Expected.REPRODUCED, "0 1 1 1", 0).contradictedAfter())
+    void reportsTimeOfFirstViolation() {
+        assertThat(report(Expected.REPRODUCED, "0 1 1 1", 0).secondsToFirstViolation())
                 .contains("3.0");
-        assertThat(report(Expected.REPRODUCED, "0 0", 0).contradictedAfter()).isEmpty();
+        assertThat(report(Expected.REPRODUCED, "0 0", 0).secondsToFirstViolation())
+                .isEmpty();
     }
 
     /** The first run takes 10 s, the next 20 s, and so on. */
@@ -93,7 +93,7 @@ class BugReportTest {
     }
 
     private static BugReport.Trial trial(int exit, long number) {
-        OptionalLong contradictedAt = exit == 1 ? OptionalLong.of(number * 1_000_000_000) : OptionalLong.empty();
-        return new BugReport.Trial(exit, "reason", "", 10 * number, contradictedAt);
+        OptionalLong firstViolationNanos = exit == 1 ? OptionalLong.of(number * 1_000_000_000) : OptionalLong.empty();
+        return new BugReport.Trial(exit, "reason", "", 10 * number, firstViolationNanos);
     }
 }

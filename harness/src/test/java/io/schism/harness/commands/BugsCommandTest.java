@@ -3,9 +3,9 @@ package io.schism.harness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.Await;
-import io.schism.harness.Needs;
-import io.schism.harness.bugs.BugLedger;
+import io.schism.harness.Requires;
 import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.commands.console.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,29 +27,29 @@ class BugsCommandTest {
 
         assertThat(run.exit()).isZero();
         List<String> lines = run.out().lines().toList();
-        assertThat(lines).hasSize(1 + BugLedger.all().size());
-        for (int row = 0; row < BugLedger.all().size(); row++) {
-            KnownBug bug = BugLedger.all().get(row);
+        assertThat(lines).hasSize(1 + KnownBugs.all().size());
+        for (int row = 0; row < KnownBugs.all().size(); row++) {
+            KnownBug bug = KnownBugs.all().get(row);
             assertThat(lines.get(row + 1))
                     .startsWith(bug.name() + " ")
                     .contains(
                             bug.software(),
                             bug.workload(),
                             bug.fault(),
-                            bug.expected().word(),
-                            bug.measured().words(),
+                            bug.expected().label(),
+                            bug.measured().describe(),
                             bug.measured().bounds());
         }
     }
 
     @Test
-    void showsEverythingAboutANamedBug() {
+    void showsDetailsOfNamedBug() {
         CommandRun run = CommandRun.of("bugs", "jetcd-wr", "--list");
 
-        KnownBug bug = BugLedger.named("jetcd-wr");
+        KnownBug bug = KnownBugs.named("jetcd-wr");
         assertThat(run.exit()).isZero();
         assertThat(run.out())
-                .contains(bug.promise(), bug.explanation())
+                .contains(bug.guarantee(), bug.explanation())
                 .contains("./schism test " + String.join(" ", bug.reproduction()))
                 .contains("./schism test " + String.join(" ", bug.control()));
     }
@@ -66,7 +66,7 @@ class BugsCommandTest {
     }
 
     @Test
-    void refusesAnUnknownName() {
+    void rejectsUnknownName() {
         CommandRun run = CommandRun.of("bugs", "heisenbug");
 
         assertThat(run.exit()).isEqualTo(64);
@@ -74,15 +74,15 @@ class BugsCommandTest {
     }
 
     @Test
-    void refusesFewerThanOneRun() {
+    void rejectsFewerThanOneRun() {
         assertThat(CommandRun.of("bugs", "naive-bank", "--repeat", "0").exit()).isEqualTo(64);
         assertThat(CommandRun.of("bugs", "naive-bank", "--attempts", "-1").exit())
                 .isEqualTo(64);
     }
 
     @Test
-    void refusesABugThatNeedsAnotherEtcd() {
-        KnownBug bug = BugLedger.named("etcd-stale-linearizable-reads");
+    void skipsBugThatRequiresAnotherEtcdVersion() {
+        KnownBug bug = KnownBugs.named("etcd-stale-linearizable-reads");
 
         assertThat(BugsCommand.refusal(bug, "3.4.23")).isEmpty();
         assertThat(BugsCommand.refusal(bug, "3.5.16")).isEmpty();
@@ -94,31 +94,32 @@ class BugsCommandTest {
 
     @Test
     @Timeout(600)
-    void endsWithTheCurrentRunWhenStopped(@TempDir Path folder) throws Exception {
-        Needs.etcd();
-        Path runs = folder.resolve("runs");
-        Path told = folder.resolve("bugs.log");
-        Process bugs = OwnJvm.start(told, "bugs", "naive-bank", "--repeat", "50", "--runs", runs.toString());
+    void discardsCurrentRunWhenStopped(@TempDir Path directory) throws Exception {
+        Requires.etcd();
+        Path runs = directory.resolve("runs");
+        Path log = directory.resolve("bugs.log");
+        Process bugs = ForkedJvm.start(log, "bugs", "naive-bank", "--repeat", "50", "--runs", runs.toString());
         Await.until(
                 "a run has started",
                 Duration.ofMinutes(3),
-                () -> histories(runs) > 0 ? Optional.of(true) : Optional.empty());
+                () -> countHistories(runs) > 0 ? Optional.of(true) : Optional.empty());
 
         bugs.destroy();
 
         assertThat(bugs.waitFor(180, TimeUnit.SECONDS)).isTrue();
         assertThat(bugs.exitValue()).isEqualTo(ExitCode.UNKNOWN.number());
-        assertThat(told).content().contains("stopped; the current run is not counted");
-        assertThat(histories(runs)).isEqualTo(1);
+        assertThat(log).content().contains("stopped; the current run is not counted");
+        assertThat(countHistories(runs)).isEqualTo(1);
     }
 
-    private static long histories(Path runs) {
+    private static long countHistories(Path runs) {
         Path bank = runs.resolve("bank-naive");
         if (!Files.isDirectory(bank)) {
             return 0;
         }
-        try (Stream<Path> made = Files.list(bank)) {
-            return made.filter(run -> !Files.isSymbolicLink(run) && Files.exists(run.resolve("history.jsonl")))
+        try (Stream<Path> directories = Files.list(bank)) {
+            return directories
+                    .filter(run -> !Files.isSymbolicLink(run) && Files.exists(run.resolve("history.jsonl")))
                     .count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -128,8 +129,8 @@ class BugsCommandTest {
     /** Runs the quickest bug end to end. */
     @Test
     @Timeout(300)
-    void convictsTheNaiveBankAndAcquitsItsTwin(@TempDir Path runs) {
-        Needs.etcd();
+    void reproducesNaiveBankAndPassesControlRun(@TempDir Path runs) {
+        Requires.etcd();
 
         CommandRun run = CommandRun.of("bugs", "naive-bank", "--runs", runs.toString());
 
@@ -143,7 +144,7 @@ class BugsCommandTest {
     }
 
     @Test
-    void saysHowToGetTheExampleThatABugNeeds() {
+    void explainsHowToBuildRequiredExample() {
         CommandRun run = CommandRun.of("bugs", "jraft-lease-reads");
 
         assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());

@@ -32,12 +32,12 @@ class CheckAssumptionsTest {
     Path directory;
 
     private CommandRun check(String text, String options) throws IOException {
-        List<String> words = new ArrayList<>(List.of(
+        List<String> arguments = new ArrayList<>(List.of(
                 "check", Files.writeString(directory.resolve("history"), text).toString()));
         if (options != null) {
-            words.addAll(List.of(options.split(" ")));
+            arguments.addAll(List.of(options.split(" ")));
         }
-        return CommandRun.of(words.toArray(new String[0]));
+        return CommandRun.of(arguments.toArray(new String[0]));
     }
 
     private static void assertResult(CommandRun run, int exit, String text) {
@@ -86,7 +86,7 @@ class CheckAssumptionsTest {
     }
 
     @Test
-    void skipsOperationsThatAnAnalysisQuotes() throws IOException {
+    void skipsOperationsQuotedInAnalysisOutput() throws IOException {
         String analysis = "INFO  jepsen.core - Analyzing\n0\t:invoke\t:write\t1\n0\t:invoke\t:write\t2\n";
 
         assertResult(check(STALE_RUN + analysis, null), 1, "skipped 2 lines");
@@ -95,9 +95,9 @@ class CheckAssumptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"INFO  jepsen.core - Run complete, writing", "INFO [main] jepsen.core: Running test:"})
     void checksEachRunOfALog(String separator) throws IOException {
-        String healthy = STALE_RUN.replace(":read\t1", ":read\t2");
+        String validRun = STALE_RUN.replace(":read\t1", ":read\t2");
 
-        CommandRun run = check(STALE_RUN + separator + "\n" + healthy, null);
+        CommandRun run = check(STALE_RUN + separator + "\n" + validRun, null);
 
         assertResult(run, 1, "run 2 of 2");
         assertThat(run.out().lines().filter(line -> !line.startsWith(" ")).map(line -> line.split(" ")[0]))
@@ -140,7 +140,7 @@ class CheckAssumptionsTest {
             put "x" -> "x"; delete nil -> nil; get nil -> "x" | | 1 | --model kv
             put "x" -> "x"; delete nil -> nil; get nil -> "" | | 2 | a deleted key is null
             """)
-    void reportsUnknownWhenTheHistoryDoesNotFitAGuess(String calls, String options, int exit, String text)
+    void reportsUnknownWhenHistoryDoesNotFitInferredModel(String calls, String options, int exit, String text)
             throws IOException {
         StringBuilder history = new StringBuilder();
         for (String call : calls.split("; ")) {
@@ -196,7 +196,7 @@ class CheckAssumptionsTest {
     }
 
     @Test
-    void refusesDataThatDecompressesAtAnImplausibleRatio() throws IOException {
+    void rejectsExcessiveCompressionRatio() throws IOException {
         Path file = directory.resolve("blank.edn.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(" ".repeat(5 << 20).getBytes(UTF_8));
@@ -207,7 +207,7 @@ class CheckAssumptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"junk.tgz", "junk.tar.gz", "junk.tar"})
-    void reportsADamagedArchiveInOneLine(String name) throws IOException {
+    void reportsCorruptArchiveOnOneLine(String name) throws IOException {
         Path file = Files.writeString(directory.resolve(name), "junk".repeat(500));
 
         CommandRun run = CommandRun.of("check", file.toString());

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckCommandTest {
-    private static final String GOOD = """
+    private static final String VALID_HISTORY = """
             {"process":0,"type":"invoke","f":"generate","value":null}
             {"process":0,"type":"ok","f":"generate","value":1}
             """;
-    private static final String BAD = GOOD + """
+    private static final String INVALID_HISTORY = VALID_HISTORY + """
             {"process":1,"type":"invoke","f":"generate","value":null}
             {"process":1,"type":"ok","f":"generate","value":1}
             """;
@@ -30,17 +30,17 @@ class CheckCommandTest {
     @TempDir
     Path directory;
 
-    private String good = "";
-    private String bad = "";
-    private String empty = "";
+    private String validFile = "";
+    private String invalidFile = "";
+    private String emptyFile = "";
     private String malformedFile = "";
 
     @BeforeEach
     void writeHistories() throws IOException {
-        good = file("good.jsonl", GOOD);
-        bad = file("bad.jsonl", BAD);
-        empty = file("empty.jsonl", "");
-        malformedFile = file("broken.jsonl", GOOD + "{\"process\":}\n");
+        validFile = file("good.jsonl", VALID_HISTORY);
+        invalidFile = file("bad.jsonl", INVALID_HISTORY);
+        emptyFile = file("empty.jsonl", "");
+        malformedFile = file("broken.jsonl", VALID_HISTORY + "{\"process\":}\n");
     }
 
     private String file(String name, String text) throws IOException {
@@ -48,17 +48,17 @@ class CheckCommandTest {
     }
 
     @Test
-    void tellsVerdictTimeAndPathInOneLine() {
-        CommandRun run = CommandRun.of("check", good, "--workload", "unique-ids");
+    void printsVerdictTimeAndPathOnOneLine() {
+        CommandRun run = CommandRun.of("check", validFile, "--workload", "unique-ids");
 
         assertThat(run.exit()).isZero();
-        assertThat(run.out()).matches("valid  [\\d.]+ m?s  \\Q" + good + "\\E\\R");
+        assertThat(run.out()).matches("valid  [\\d.]+ m?s  \\Q" + validFile + "\\E\\R");
         assertThat(run.err()).isEmpty();
     }
 
     @Test
-    void indentsTheContradictionBelowAnInvalidHistory() {
-        CommandRun run = CommandRun.of("check", bad, "--model", "unique-ids", "--repeat", "3");
+    void indentsViolationBelowInvalidVerdict() {
+        CommandRun run = CommandRun.of("check", invalidFile, "--model", "unique-ids", "--repeat", "3");
 
         assertThat(run.exit()).isEqualTo(1);
         assertThat(run.out().lines().toList()).hasSize(2).satisfies(lines -> {
@@ -71,29 +71,29 @@ class CheckCommandTest {
     }
 
     @Test
-    void letsTheWorstFileDecideTheExitCode() {
-        assertThat(CommandRun.of("check", good, empty, "--workload", "unique-ids")
+    void exitsWithWorstVerdictOfAllFiles() {
+        assertThat(CommandRun.of("check", validFile, emptyFile, "--workload", "unique-ids")
                         .exit())
                 .isEqualTo(2);
-        assertThat(CommandRun.of("check", bad, empty, good, "--workload", "unique-ids")
+        assertThat(CommandRun.of("check", invalidFile, emptyFile, validFile, "--workload", "unique-ids")
                         .exit())
                 .isEqualTo(1);
     }
 
     @Test
-    void namesTheMalformedLineInOneLineAndStillJudgesTheOtherFiles() {
-        CommandRun alone = CommandRun.of("check", malformedFile, "--workload", "unique-ids");
-        CommandRun beside = CommandRun.of("check", malformedFile, bad, "--workload", "unique-ids");
+    void reportsMalformedLineAndChecksRemainingFiles() {
+        CommandRun malformedOnly = CommandRun.of("check", malformedFile, "--workload", "unique-ids");
+        CommandRun withInvalidFile = CommandRun.of("check", malformedFile, invalidFile, "--workload", "unique-ids");
 
-        assertThat(alone.exit()).isEqualTo(64);
-        assertThat(alone.out()).isEmpty();
-        assertThat(alone.err().lines())
+        assertThat(malformedOnly.exit()).isEqualTo(64);
+        assertThat(malformedOnly.out()).isEmpty();
+        assertThat(malformedOnly.err().lines())
                 .singleElement()
                 .asString()
                 .startsWith("schism: " + malformedFile + ":3:12: invalid JSON");
-        assertThat(beside.exit()).isEqualTo(1);
-        assertThat(beside.out()).startsWith("invalid ");
-        assertThat(CommandRun.of("check", malformedFile, good, "--workload", "unique-ids")
+        assertThat(withInvalidFile.exit()).isEqualTo(1);
+        assertThat(withInvalidFile.out()).startsWith("invalid ");
+        assertThat(CommandRun.of("check", malformedFile, validFile, "--workload", "unique-ids")
                         .exit())
                 .isEqualTo(64);
         assertThat(CommandRun.of("check", malformedFile, "--json", "--workload", "unique-ids")
@@ -102,8 +102,8 @@ class CheckCommandTest {
     }
 
     @Test
-    void writesOneJsonObjectAFile() {
-        CommandRun run = CommandRun.of("check", bad, good, "--workload", "unique-ids", "--json");
+    void writesOneJsonObjectPerFile() {
+        CommandRun run = CommandRun.of("check", invalidFile, validFile, "--workload", "unique-ids", "--json");
 
         assertThat(run.out().lines().toList()).hasSize(2).satisfies(lines -> {
             assertThat(lines.get(0))
@@ -122,8 +122,8 @@ class CheckCommandTest {
     }
 
     @Test
-    void takesTheWorkloadFromARunDirectoryAndForgivesItsTornEnd() throws IOException {
-        Path run = run("unique-ids", BAD + "{\"process\":1,\"ty");
+    void usesRecordedWorkloadAndToleratesTruncatedLastLine() throws IOException {
+        Path run = run("unique-ids", INVALID_HISTORY + "{\"process\":1,\"ty");
 
         CommandRun check = CommandRun.of("check", run.toString());
 
@@ -133,7 +133,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void judgesARunByItsOwnWorkloadsCheckersAndKeepsWhatElseItFound() throws IOException {
+    void rechecksRunAndKeepsItsOtherResults() throws IOException {
         Path run = run("register", """
                 {"time":1,"process":0,"type":"invoke","f":"write","key":0,"value":1}
                 {"time":2,"process":0,"type":"ok","f":"write","key":0,"value":1}
@@ -141,23 +141,23 @@ class CheckCommandTest {
                 {"time":4,"process":0,"type":"ok","f":"read","key":0,"value":1}
                 """);
 
-        CheckResult old = CheckResult.unknown("linearizable", "an earlier result");
-        write(run, old, CheckResult.valid("nemesis", "no faults"));
-        CommandRun sound = CommandRun.of("check", run.toString());
-        write(run, old, CheckResult.unknown("nemesis", "a fault was not verified"));
-        CommandRun doubtful = CommandRun.of("check", run.toString());
+        CheckResult originalResult = CheckResult.unknown("linearizable", "an earlier result");
+        writeVerdict(run, originalResult, CheckResult.valid("nemesis", "no faults"));
+        CommandRun verifiedRun = CommandRun.of("check", run.toString());
+        writeVerdict(run, originalResult, CheckResult.unknown("nemesis", "a fault was not verified"));
+        CommandRun unverifiedRun = CommandRun.of("check", run.toString());
 
-        assertThat(sound.exit()).as(sound.out()).isZero();
-        assertThat(doubtful.exit()).isEqualTo(2);
-        assertThat(doubtful.out()).contains("a fault was not verified").doesNotContain("an earlier result");
+        assertThat(verifiedRun.exit()).as(verifiedRun.out()).isZero();
+        assertThat(unverifiedRun.exit()).isEqualTo(2);
+        assertThat(unverifiedRun.out()).contains("a fault was not verified").doesNotContain("an earlier result");
     }
 
-    private static void write(Path run, CheckResult... parts) {
+    private static void writeVerdict(Path run, CheckResult... parts) {
         RunStore.open(run).writeVerdict(CheckResult.compose("run", List.of(parts)), List.of());
     }
 
     @Test
-    void doesNotCallARunValidThatCameToNoEnd() throws IOException {
+    void reportsUnknownWhenRunDidNotFinish() throws IOException {
         Path run = run("register", """
                 {"time":1,"process":0,"type":"invoke","f":"write","key":0,"value":1}
                 {"time":2,"process":0,"type":"ok","f":"write","key":0,"value":1}
@@ -165,16 +165,16 @@ class CheckCommandTest {
                 {"time":4,"process":0,"type":"ok","f":"read","key":0,"value":1}
                 """);
         Path faults = run.resolve("faults.jsonl");
-        String inForce = """
+        String activeFault = """
                 {"id":1,"event":"begun","time":2,"fault":"kill","variant":"one","name":"kill n1","targets":["n1"]}
                 {"id":1,"event":"evidence","time":3,"fault":"kill","variant":"one","name":"kill n1","targets":["n1"],"happened":true,"sentence":"pid 7 of n1 is gone","measures":{}}
                 """;
 
-        Files.writeString(faults, inForce);
+        Files.writeString(faults, activeFault);
         CommandRun unhealed = CommandRun.of("check", run.toString());
         Files.writeString(
                 faults,
-                inForce
+                activeFault
                         + "{\"id\":1,\"event\":\"healed\",\"time\":4,\"fault\":\"kill\",\"variant\":\"one\",\"name\":\"kill n1\",\"targets\":[\"n1\"]}\n");
         CommandRun healed = CommandRun.of("check", run.toString());
 
@@ -185,38 +185,38 @@ class CheckCommandTest {
     }
 
     @Test
-    void doesNotCallARunValidWhoseHistoryHasLostItsViolation() throws IOException {
-        Path run = run("unique-ids", BAD);
-        write(
+    void reportsUnknownWhenOriginalViolationIsGone() throws IOException {
+        Path run = run("unique-ids", INVALID_HISTORY);
+        writeVerdict(
                 run,
                 CheckResult.invalid("unique-ids", "ID 1 was generated twice", Map.of(), List.of()),
                 CheckResult.valid("nemesis", "no faults"));
-        CommandRun whole = CommandRun.of("check", run.toString());
-        Files.writeString(run.resolve("history.jsonl"), GOOD);
-        CommandRun cut = CommandRun.of("check", run.toString());
+        CommandRun completeRun = CommandRun.of("check", run.toString());
+        Files.writeString(run.resolve("history.jsonl"), VALID_HISTORY);
+        CommandRun truncatedRun = CommandRun.of("check", run.toString());
 
-        assertThat(whole.exit()).isEqualTo(1);
-        assertThat(cut.exit()).as(cut.out()).isEqualTo(2);
-        assertThat(cut.out()).contains("the run was invalid", "ID 1 was generated twice");
+        assertThat(completeRun.exit()).isEqualTo(1);
+        assertThat(truncatedRun.exit()).as(truncatedRun.out()).isEqualTo(2);
+        assertThat(truncatedRun.out()).contains("the run was invalid", "ID 1 was generated twice");
     }
 
     @Test
-    void doesNotCallARunValidWhoseHistoryWasCutOff() throws IOException {
-        Path run = run("unique-ids", GOOD);
-        Map<String, Object> counted = Map.of(
+    void reportsUnknownWhenHistoryIsTruncated() throws IOException {
+        Path run = run("unique-ids", VALID_HISTORY);
+        Map<String, Object> statistics = Map.of(
                 "operations", 3L, "byF", Map.of("generate", Map.of("ok", 2L, "info", 1L), "watch", Map.of("ok", 2L)));
-        write(run, CheckResult.of("statistics", Verdict.VALID, "3 operations", counted));
+        writeVerdict(run, CheckResult.of("statistics", Verdict.VALID, "3 operations", statistics));
 
-        CommandRun cut = CommandRun.of("check", run.toString());
-        CommandRun chosen = CommandRun.of("check", run.toString(), "--model", "unique-ids");
+        CommandRun truncatedRun = CommandRun.of("check", run.toString());
+        CommandRun withModel = CommandRun.of("check", run.toString(), "--model", "unique-ids");
 
-        assertThat(cut.exit()).as(cut.out()).isEqualTo(2);
-        assertThat(cut.out()).contains("history.jsonl is truncated: 2 of 10 lines remain");
-        assertThat(chosen.exit()).isEqualTo(2);
+        assertThat(truncatedRun.exit()).as(truncatedRun.out()).isEqualTo(2);
+        assertThat(truncatedRun.out()).contains("history.jsonl is truncated: 2 of 10 lines remain");
+        assertThat(withModel.exit()).isEqualTo(2);
     }
 
     @Test
-    void judgesARunAsTheOptionsSayWhereTheyConcernItsWorkload() throws IOException {
+    void appliesCheckerOptionsToRecordedRun() throws IOException {
         Path run = run("append", """
                 {"time":1,"process":0,"type":"invoke","f":"txn","value":[["append",0,1]]}
                 {"time":2,"process":0,"type":"ok","f":"txn","value":[["append",0,1]]}
@@ -224,7 +224,7 @@ class CheckCommandTest {
                 {"time":4,"process":1,"type":"ok","f":"txn","value":[["r",0,[]]]}
                 """);
 
-        write(run, CheckResult.valid("nemesis", "no faults"));
+        writeVerdict(run, CheckResult.valid("nemesis", "no faults"));
 
         CommandRun strict = CommandRun.of("check", run.toString());
         CommandRun serializable = CommandRun.of("check", run.toString(), "--consistency", "serializable");
@@ -234,8 +234,8 @@ class CheckCommandTest {
     }
 
     @Test
-    void refusesOptionsThatDoNotConcernTheCheckersOfARun() throws IOException {
-        Path run = run("register", GOOD);
+    void rejectsOptionsUnusedByCheckersOfRun() throws IOException {
+        Path run = run("register", VALID_HISTORY);
 
         for (String[] option : new String[][] {
             {"--consistency", "serializable"},
@@ -244,9 +244,9 @@ class CheckCommandTest {
             {"--sequential-keys"},
             {"--wfr-keys"}
         }) {
-            List<String> words = new ArrayList<>(List.of("check", run.toString()));
-            words.addAll(List.of(option));
-            CommandRun check = CommandRun.of(words.toArray(new String[0]));
+            List<String> command = new ArrayList<>(List.of("check", run.toString()));
+            command.addAll(List.of(option));
+            CommandRun check = CommandRun.of(command.toArray(new String[0]));
 
             assertThat(check.exit()).as(option[0]).isEqualTo(64);
             assertThat(check.err().lines())
@@ -254,59 +254,61 @@ class CheckCommandTest {
                     .asString()
                     .contains(option[0] + " has no effect with workload register", "--initial, --null-read");
         }
-        CommandRun file = CommandRun.of("check", good, "--workload", "service-discovery", "--initial", "1");
+        CommandRun file = CommandRun.of("check", validFile, "--workload", "service-discovery", "--initial", "1");
         assertThat(file.exit()).isEqualTo(64);
         assertThat(file.err()).contains("--initial has no effect with workload service-discovery");
-        CommandRun model = CommandRun.of("check", good, "--model", "register", "--consistency", "serializable");
+        CommandRun model = CommandRun.of("check", validFile, "--model", "register", "--consistency", "serializable");
         assertThat(model.exit()).isEqualTo(64);
         assertThat(model.err()).contains("--consistency (serializable) must be linearizable or sequential");
-        CommandRun mutex = CommandRun.of("check", good, "--model", "mutex", "--consistency", "sequential");
+        CommandRun mutex = CommandRun.of("check", validFile, "--model", "mutex", "--consistency", "sequential");
         assertThat(mutex.exit()).isEqualTo(64);
         assertThat(mutex.err()).contains("--consistency has no effect with checker mutex", "--initial, --null-read");
     }
 
     @Test
-    void knowsTheCheckersOfEveryWorkload() {
+    void resolvesCheckersOfEveryWorkload() {
         for (Workload workload : Workloads.all()) {
-            CommandRun run = CommandRun.of("check", empty, "--workload", workload.name());
+            CommandRun run = CommandRun.of("check", emptyFile, "--workload", workload.name());
 
             assertThat(run.exit()).as(workload.name() + ": " + run.err()).isNotEqualTo(64);
         }
-        assertThat(CommandRun.of("check", empty, "--workload", "services").err())
+        assertThat(CommandRun.of("check", emptyFile, "--workload", "services").err())
                 .contains("service-discovery", "long-fork")
                 .hasLineCount(1);
     }
 
     @Test
-    void judgesWhatTheNodesOfARunSaidOfThemselves() throws IOException {
-        Path run = run("unique-ids", GOOD);
+    void checksRecordedReplicaStates() throws IOException {
+        Path run = run("unique-ids", VALID_HISTORY);
         Path replicas = Files.writeString(run.resolve("replicas.jsonl"), """
                 {"time":1,"answered":2,"atRest":true,"node":"n1","says":"copy","position":9,"base":0,"digest":1}
                 {"time":1,"answered":2,"atRest":true,"node":"n2","says":"copy","position":9,"base":0,"digest":2}
                 """);
         Path page = directory.resolve("out.html");
 
-        CommandRun unequal = CommandRun.of("check", run.toString(), "--report", page.toString());
+        CommandRun divergedRun = CommandRun.of("check", run.toString(), "--report", page.toString());
         Files.writeString(replicas, "no JSON\n{}\n");
-        CommandRun damaged = CommandRun.of("check", run.toString());
+        CommandRun corruptRun = CommandRun.of("check", run.toString());
 
-        assertThat(unequal.exit()).isEqualTo(1);
-        assertThat(unequal.out()).contains("Replicas diverged at revision 9: the state hashes differ, n1 vs. n2");
+        assertThat(divergedRun.exit()).isEqualTo(1);
+        assertThat(divergedRun.out()).contains("Replicas diverged at revision 9: the state hashes differ, n1 vs. n2");
         assertThat(page).content().contains("replicas-diverged").doesNotContain("Operations as a table");
-        assertThat(damaged.exit()).isEqualTo(64);
-        assertThat(damaged.err()).contains("replicas.jsonl, line 1").hasLineCount(1);
+        assertThat(corruptRun.exit()).isEqualTo(64);
+        assertThat(corruptRun.err()).contains("replicas.jsonl, line 1").hasLineCount(1);
     }
 
     @Test
-    void writesThePageOfAFileAndOfARun() throws IOException {
+    void writesHtmlReportForFileAndRun() throws IOException {
         Path page = directory.resolve("out.html");
-        CommandRun ofFile = CommandRun.of("check", bad, "--workload", "unique-ids", "--report", page.toString());
+        CommandRun fileCheck =
+                CommandRun.of("check", invalidFile, "--workload", "unique-ids", "--report", page.toString());
 
-        assertThat(ofFile.exit()).isEqualTo(1);
+        assertThat(fileCheck.exit()).isEqualTo(1);
         assertThat(page).content().contains("<html", "Duplicate ID: generate", "returned 1, which", "--report");
-        CommandRun ofRun = CommandRun.of("check", run("unique-ids", BAD).toString(), "--report", page.toString());
+        CommandRun runCheck =
+                CommandRun.of("check", run("unique-ids", INVALID_HISTORY).toString(), "--report", page.toString());
 
-        assertThat(ofRun.exit()).isEqualTo(1);
+        assertThat(runCheck.exit()).isEqualTo(1);
         assertThat(page).content().contains("<html", "Duplicate ID: generate", "returned 1, which");
     }
 
@@ -321,18 +323,18 @@ class CheckCommandTest {
     }
 
     @Test
-    void refusesWhatItCannotUnderstandWith64() {
+    void exitsWith64OnUsageError() {
         for (String[] arguments : new String[][] {
-            {"check", good, "--workload", "nonsense"},
-            {"check", good, "--workload", "unique-ids", "--model", "unique-ids"},
-            {"check", good + "x", "--workload", "unique-ids"},
+            {"check", validFile, "--workload", "nonsense"},
+            {"check", validFile, "--workload", "unique-ids", "--model", "unique-ids"},
+            {"check", validFile + "x", "--workload", "unique-ids"},
             {"check", directory.toString()},
-            {"check", good, "--workload", "unique-ids", "--threads", "0"},
-            {"check", good, "--workload", "unique-ids", "--repeat", "0"},
-            {"check", good, "--workload", "unique-ids", "--budget", "0s"},
-            {"check", good, "--workload", "unique-ids", "--initial", "free"},
-            {"check", good, bad, "--workload", "unique-ids", "--report", good + ".html"},
-            {"check", good, "--workload", "unique-ids", "--report", good + "/nowhere/out.html"},
+            {"check", validFile, "--workload", "unique-ids", "--threads", "0"},
+            {"check", validFile, "--workload", "unique-ids", "--repeat", "0"},
+            {"check", validFile, "--workload", "unique-ids", "--budget", "0s"},
+            {"check", validFile, "--workload", "unique-ids", "--initial", "free"},
+            {"check", validFile, invalidFile, "--workload", "unique-ids", "--report", validFile + ".html"},
+            {"check", validFile, "--workload", "unique-ids", "--report", validFile + "/nowhere/out.html"},
         }) {
             CommandRun run = CommandRun.of(arguments);
 

@@ -26,24 +26,24 @@ class CheckVerdictsTest {
     private static String edn(String calls) {
         StringBuilder history = new StringBuilder();
         for (String call : calls.split("; ")) {
-            String[] halves = call.split(" -> ");
-            String[] said = halves[0].split(" ", 3);
-            String type = halves[1].equals("?") ? "info" : halves[1].equals("!") ? "fail" : "ok";
-            String answer = type.equals("ok") ? halves[1] : said[2];
-            history.append(operation(said, "invoke", said[2])).append(operation(said, type, answer));
+            String[] parts = call.split(" -> ");
+            String[] request = parts[0].split(" ", 3);
+            String type = parts[1].equals("?") ? "info" : parts[1].equals("!") ? "fail" : "ok";
+            String response = type.equals("ok") ? parts[1] : request[2];
+            history.append(operation(request, "invoke", request[2])).append(operation(request, type, response));
         }
         return history.toString();
     }
 
-    private static String operation(String[] said, String type, String value) {
-        return "{:process " + said[0] + ", :type :" + type + ", :f :" + said[1] + ", :value " + value + "}\n";
+    private static String operation(String[] request, String type, String value) {
+        return "{:process " + request[0] + ", :type :" + type + ", :f :" + request[1] + ", :value " + value + "}\n";
     }
 
     private CommandRun check(String options, String calls) throws IOException {
         Path file = Files.writeString(directory.resolve("history.edn"), edn(calls));
-        List<String> words = new ArrayList<>(List.of("check", file.toString()));
-        words.addAll(List.of(options.split(" ")));
-        return CommandRun.of(words.toArray(new String[0]));
+        List<String> arguments = new ArrayList<>(List.of("check", file.toString()));
+        arguments.addAll(List.of(options.split(" ")));
+        return CommandRun.of(arguments.toArray(new String[0]));
     }
 
     @ParameterizedTest
@@ -89,7 +89,7 @@ class CheckVerdictsTest {
             --model cas-register --independent  | 0 write [:a 1] -> [:a 1]; 0 cas [:a [1 2]] -> [:a [1 2]]; 0 read [:a nil] -> [:a 1] | invalid
             --model register --independent      | 0 write [:a 1] -> nil; 0 read [:a nil] -> [:a 1]                     | valid
             """)
-    void areRight(String options, String calls, String verdict) throws IOException {
+    void reportsExpectedVerdict(String options, String calls, String verdict) throws IOException {
         CommandRun run = check(options, calls);
 
         assertThat(run.out()).as(run.out() + run.err()).startsWith(verdict + " ");
@@ -116,7 +116,7 @@ class CheckVerdictsTest {
             --model rw-register --independent | 0 txn [[:w 1 2] [:w 2 2]] -> [[:w 1 2] [:w 2 2]]                       | operation 0 (txn) has the value
             --model cas-register --independent | 0 write [:a 1] -> [:a 1]; 0 cas [1 2 3 4] -> [1 2 3 4]                | operation 2 (cas) has the value [1, 2, 3, 4], which is not a [key value] pair
             """)
-    void areUnknownWithTheReason(String options, String calls, String reason) throws IOException {
+    void reportsUnknownWithReason(String options, String calls, String reason) throws IOException {
         CommandRun run = check(options, calls);
 
         assertThat(run.exit()).isIn(2, 64);
@@ -136,7 +136,7 @@ class CheckVerdictsTest {
             --model register   | 0 read nil -> 7; 0 write 1 -> 1; 0 read nil -> 7         |
             --model register   | 0 write 1 -> 1; 0 read nil -> 7                          |
             """)
-    void areInvalidWithAHintWhereAnOptionMayBeMissing(String options, String calls, String hint) throws IOException {
+    void reportsInvalidWithHintWhenOptionMayBeMissing(String options, String calls, String hint) throws IOException {
         CommandRun run = check(options, calls);
 
         assertThat(run.exit()).isEqualTo(1);
@@ -163,12 +163,12 @@ class CheckVerdictsTest {
             28-preloaded-rows-read-skew.jsonl  | --model rw-register --consistency serializable     | invalid
             28-preloaded-rows-read-skew.jsonl  | --model rw-register --consistency read-committed   | valid
             """)
-    void areRightOnTheSharedCases(String file, String options, String verdict) {
+    void reportsExpectedVerdictForRecordedCases(String file, String options, String verdict) {
         assumeThat(CASES).as("the shared histories lie beside the repository").isDirectory();
-        List<String> words =
+        List<String> arguments =
                 new ArrayList<>(List.of("check", CASES.resolve(file).toString()));
-        words.addAll(List.of(options.split(" ")));
+        arguments.addAll(List.of(options.split(" ")));
 
-        assertThat(CommandRun.of(words.toArray(new String[0])).out()).startsWith(verdict + " ");
+        assertThat(CommandRun.of(arguments.toArray(new String[0])).out()).startsWith(verdict + " ");
     }
 }

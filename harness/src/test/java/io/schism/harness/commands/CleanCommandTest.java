@@ -12,17 +12,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class CleanCommandTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void succeedsAndSaysThatContainersWereNotCheckedWhenDockerIsUnavailable() throws Exception {
-        OwnJvm.Result clean = OwnJvm.run(
+    void skipsContainersWhenDockerIsUnavailable() throws Exception {
+        ForkedJvm.Result clean = ForkedJvm.run(
                 Map.of("DOCKER_HOST", "tcp://192.0.2.1:2375"),
                 "clean",
                 "--run",
                 "no-such-run",
                 "--runs",
-                folder.resolve("runs").toString());
+                directory.resolve("runs").toString());
 
         assertThat(clean.output()).contains("containers were not checked: ", "192.0.2.1");
         assertThat(clean.exit()).isEqualTo(ExitCode.VALID.number());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.harness.Await;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.environment.docker.DockerEngine;
 import java.io.IOException;
@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that interrupting a Docker run leaves nothing behind. */
 @Timeout(600)
 class DockerRunTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** Enough acknowledged operations to include every operation type. */
-    private static final int ENOUGH = 300;
+    private static final int MIN_ACKNOWLEDGED = 300;
 
     private static final String LABEL = "io.schism.run";
 
@@ -36,16 +36,16 @@ class DockerRunTest {
     Path runs;
 
     @BeforeEach
-    void needs() {
-        Needs.containers();
-        Needs.etcd();
+    void assumeDockerIsAvailable() {
+        Requires.containers();
+        Requires.etcd();
     }
 
     @Test
-    void healsChecksAndLeavesNothingWhenItIsStopped() throws Exception {
-        Process run = started("running ");
+    void writesVerdictAndCleansUpWhenStopped() throws Exception {
+        Process run = startAndAwaitLine("running ");
         String name = name();
-        assertThat(left(name)).isNotEmpty();
+        assertThat(leftovers(name)).isNotEmpty();
         awaitAcknowledgements();
 
         // SIGTERM is handled like Ctrl-C. SIGINT is unreliable: children of a background build ignore it.
@@ -57,12 +57,12 @@ class DockerRunTest {
                 .contains("\"verdict\" : \"unknown\"")
                 .contains("the run was stopped after");
         assertThat(directory().resolve("report.html")).isNotEmptyFile();
-        assertThat(left(name)).isEmpty();
+        assertThat(leftovers(name)).isEmpty();
     }
 
     @Test
-    void leavesNothingAndNoRunWhenItIsStoppedBeforeItBegan() throws Exception {
-        Process run = started("starting ");
+    void removesRunDirectoryWhenStoppedDuringStartup() throws Exception {
+        Process run = startAndAwaitLine("starting ");
         String name = name();
         Path directory = directory();
 
@@ -72,34 +72,32 @@ class DockerRunTest {
         assertThat(run.exitValue()).isEqualTo(ExitCode.HARNESS.number());
         assertThat(Files.readString(runs.resolve("output.log"))).contains("stopped before the cluster was ready");
         assertThat(directory).doesNotExist();
-        assertThat(left(name)).isEmpty();
+        assertThat(leftovers(name)).isEmpty();
     }
 
     @Test
-    void isCleanedUpAfterWhenItWasKilled() throws Exception {
-        Process run = started("running ");
+    void cleanRemovesLeftoversOfKilledRun() throws Exception {
+        Process run = startAndAwaitLine("running ");
         String name = name();
         awaitAcknowledgements();
         run.destroyForcibly().waitFor();
-        assertThat(left(name)).isNotEmpty();
+        assertThat(leftovers(name)).isNotEmpty();
 
         CommandRun clean = CommandRun.of("clean", "--run", name);
 
         assertThat(clean.exit()).as(clean.err()).isZero();
         assertThat(clean.out()).contains("removed container /schism-" + name + "-n1");
-        assertThat(left(name)).isEmpty();
-        CommandRun judged = CommandRun.of("check", directory().toString());
+        assertThat(leftovers(name)).isEmpty();
+        CommandRun check = CommandRun.of("check", directory().toString());
         // The final replica states were never collected, so the verdict may be unknown. The history is still checked.
-        assertThat(judged.exit())
-                .as(judged.out() + judged.err())
-                .isIn(ExitCode.VALID.number(), ExitCode.UNKNOWN.number());
+        assertThat(check.exit()).as(check.out() + check.err()).isIn(ExitCode.VALID.number(), ExitCode.UNKNOWN.number());
     }
 
     /** Starts a run in a separate JVM and waits for an output line with the given prefix. */
-    private Process started(String line) throws IOException {
-        Path told = runs.resolve("output.log");
-        Process run = OwnJvm.start(
-                told,
+    private Process startAndAwaitLine(String line) throws IOException {
+        Path outputFile = runs.resolve("output.log");
+        Process run = ForkedJvm.start(
+                outputFile,
                 "test",
                 "--env=docker",
                 "--system=etcd",
@@ -109,7 +107,9 @@ class DockerRunTest {
                 "--time-limit=90s",
                 "--runs=" + runs);
         return Await.until(
-                "a line \"" + line + "\"", PATIENCE, () -> hasLine(told, line) ? Optional.of(run) : Optional.empty());
+                "a line \"" + line + "\"",
+                TIMEOUT,
+                () -> hasLine(outputFile, line) ? Optional.of(run) : Optional.empty());
     }
 
     private static boolean hasLine(Path file, String line) {
@@ -122,13 +122,13 @@ class DockerRunTest {
 
     private void awaitAcknowledgements() throws IOException {
         Path history = directory().resolve("history.jsonl");
-        Await.until("acknowledged operations", PATIENCE, () -> {
+        Await.until("acknowledged operations", TIMEOUT, () -> {
             try {
                 long acknowledged = Files.readString(history)
                         .lines()
                         .filter(line -> line.contains("\"ok\""))
                         .count();
-                return acknowledged >= ENOUGH ? Optional.of(acknowledged) : Optional.empty();
+                return acknowledged >= MIN_ACKNOWLEDGED ? Optional.of(acknowledged) : Optional.empty();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -136,8 +136,8 @@ class DockerRunTest {
     }
 
     private Path directory() throws IOException {
-        try (Stream<Path> found = Files.walk(runs, 2)) {
-            return found.filter(path -> Files.isDirectory(path) && !Files.isSymbolicLink(path))
+        try (Stream<Path> paths = Files.walk(runs, 2)) {
+            return paths.filter(path -> Files.isDirectory(path) && !Files.isSymbolicLink(path))
                     .filter(path -> path.getParent().getParent().equals(runs))
                     .findFirst()
                     .orElseThrow();
@@ -149,21 +149,24 @@ class DockerRunTest {
         return directory().getFileName().toString().toLowerCase(Locale.ROOT);
     }
 
-    private static List<String> left(String run) {
+    private static List<String> leftovers(String run) {
         DockerClient client = DockerEngine.connect().client();
         List<String> labels = List.of(LABEL + "=" + run);
-        List<String> left = new ArrayList<>();
+        List<String> leftovers = new ArrayList<>();
         client.listContainersCmd()
                 .withShowAll(true)
                 .withLabelFilter(labels)
                 .exec()
-                .forEach(container -> left.add(container.getNames()[0]));
-        client.listNetworksCmd().withFilter("label", labels).exec().forEach(network -> left.add(network.getName()));
+                .forEach(container -> leftovers.add(container.getNames()[0]));
+        client.listNetworksCmd()
+                .withFilter("label", labels)
+                .exec()
+                .forEach(network -> leftovers.add(network.getName()));
         client.listVolumesCmd()
                 .withFilter("label", labels)
                 .exec()
                 .getVolumes()
-                .forEach(volume -> left.add(volume.getName()));
-        return left;
+                .forEach(volume -> leftovers.add(volume.getName()));
+        return leftovers;
     }
 }

@@ -26,27 +26,29 @@ class EarlyStopTest {
     private Process process;
 
     /** Runs {@link Main} and triggers the failure named by the first argument when a byte arrives on standard input. */
-    static final class Saboteur {
+    static final class FailureInjector {
         private static final List<byte[]> BALLAST = new ArrayList<>();
 
         public static void main(String[] arguments) {
-            Thread thread = new Thread(() -> sabotage(arguments[0]), "saboteur");
+            Thread thread = new Thread(() -> injectFailure(arguments[0]), "saboteur");
             thread.setDaemon(true);
             thread.start();
             Main.main(List.of(arguments).subList(1, arguments.length).toArray(String[]::new));
         }
 
-        private static void sabotage(String trouble) {
+        private static void injectFailure(String failure) {
             try {
                 System.in.read();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            if (trouble.equals("error")) {
+            if (failure.equals("error")) {
                 BALLAST.add(new byte[1 << 30]);
             }
             // Just above the limit of the watchdog: the old generation is two thirds of the heap.
-            for (long left = Runtime.getRuntime().maxMemory() / 2; left > 0; left -= 1 << 16) {
+            for (long remainingBytes = Runtime.getRuntime().maxMemory() / 2;
+                    remainingBytes > 0;
+                    remainingBytes -= 1 << 16) {
                 BALLAST.add(new byte[1 << 16]);
             }
             System.gc();
@@ -87,12 +89,12 @@ class EarlyStopTest {
         assertEndsAsUnknown("harness thread saboteur died: the Java heap");
     }
 
-    private void start(String trouble) throws IOException {
+    private void start(String failure) throws IOException {
         // A build under nohup ignores SIGHUP, and its children would inherit that.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xms192m", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Saboteur.class.getName(), trouble));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), FailureInjector.class.getName(), failure));
         command.addAll(List.of("test --system solo --nodes 1 --faults none --rate 20 --time-limit 10m".split(" ")));
         command.addAll(List.of("--runs", directory.resolve("runs").toString()));
         process = new ProcessBuilder(command)

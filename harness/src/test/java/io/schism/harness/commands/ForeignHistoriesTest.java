@@ -65,14 +65,14 @@ class ForeignHistoriesTest {
             kafka        | 0 send [[:send 1 [0 7]]]~0 poll [[:poll {1 [[0 7]]}]]
             broadcast    | 0 broadcast 1~0 read [1]
             """)
-    void takesTheModelThatTheOperationsSpeakOf(String model, String steps) throws IOException {
+    void infersModelFromOperations(String model, String steps) throws IOException {
         StringBuilder text = new StringBuilder();
         for (String step : steps.split("~")) {
             String[] parts = step.split(" ", 3);
-            String asked = parts[2].replace("[[:send 1 [0 7]]]", "[[:send 1 7]]");
+            String invokedValue = parts[2].replace("[[:send 1 [0 7]]]", "[[:send 1 7]]");
             boolean read = List.of("read", "dequeue", "generate").contains(parts[1]) && !parts[2].startsWith("[[");
             text.append(operations(
-                    "0 invoke " + parts[1] + " :value " + (read ? "nil" : asked),
+                    "0 invoke " + parts[1] + " :value " + (read ? "nil" : invokedValue),
                     "0 ok " + parts[1] + " :value " + parts[2]));
         }
 
@@ -83,7 +83,7 @@ class ForeignHistoriesTest {
     }
 
     @Test
-    void takesValuesApartWhenReadsAreInvokedWithAKey() throws IOException {
+    void splitsValuesWhenReadsAreInvokedWithKey() throws IOException {
         String keyed = REGISTER.replace(":value 1", ":value [7 1]").replace(":value nil", ":value [7 nil]");
 
         assertThat(CommandRun.of("check", file("h.edn", keyed)).out())
@@ -92,7 +92,7 @@ class ForeignHistoriesTest {
     }
 
     @Test
-    void asksWhenTheOperationsSpeakOfNothing() throws IOException {
+    void asksForModelWhenNoneCanBeInferred() throws IOException {
         CommandRun run = CommandRun.of("check", file("h.edn", operations("0 invoke dance", "0 ok dance")));
 
         assertThat(run.exit()).isEqualTo(2);
@@ -103,12 +103,12 @@ class ForeignHistoriesTest {
 
     @ParameterizedTest
     @CsvSource({"regsiter, register", "cas-registre, cas-register", "kafkaa, kafka", "listappend, list-append"})
-    void knowsWhichModelWasMeant(String written, String meant) throws IOException {
+    void suggestsModelWhenNameIsMisspelled(String misspelling, String suggestion) throws IOException {
         String path = file("h.edn", REGISTER);
 
         for (String option : List.of("--model", "--workload")) {
-            assertThat(CommandRun.of("check", path, option, written).err())
-                    .contains("did you mean " + meant + "?")
+            assertThat(CommandRun.of("check", path, option, misspelling).err())
+                    .contains("did you mean " + suggestion + "?")
                     .hasLineCount(1);
         }
         assertThat(CommandRun.of("test", "--workload", "regsiter").err()).contains("did you mean register?");
@@ -116,33 +116,33 @@ class ForeignHistoriesTest {
 
     @Test
     void readsStandardInput() throws IOException {
-        InputStream before = System.in;
+        InputStream originalIn = System.in;
         try {
             System.setIn(new ByteArrayInputStream(REGISTER.getBytes(StandardCharsets.UTF_8)));
 
             assertThat(CommandRun.of("check", "-", "--model", "register").out()).matches("valid  [\\d.]+ m?s  -\\R");
         } finally {
-            System.setIn(before);
+            System.setIn(originalIn);
         }
     }
 
     @Test
-    void readsFoldersOfJepsensStore() throws IOException {
+    void readsJepsenStoreDirectories() throws IOException {
         file("store/etcd/20240101/history.edn", REGISTER);
         file("store/etcd/20240101/results.edn", "{:valid? true}");
         file("store/etcd/20240102/test.jepsen", "JEPSEN\0\0");
         Path store = directory.resolve("store");
 
         CommandRun run = CommandRun.of("check", store.resolve("etcd/20240101").toString(), "--model", "register");
-        CommandRun above = CommandRun.of("check", store.toString());
+        CommandRun parentCheck = CommandRun.of("check", store.toString());
         CommandRun binary = CommandRun.of(
                 "check", store.resolve("etcd/20240102/test.jepsen").toString());
         CommandRun results = CommandRun.of(
                 "check", store.resolve("etcd/20240101/results.edn").toString());
 
         assertThat(run.out()).startsWith("valid ");
-        assertThat(above.exit()).isEqualTo(64);
-        assertThat(above.err())
+        assertThat(parentCheck.exit()).isEqualTo(64);
+        assertThat(parentCheck.err())
                 .contains("such as " + store.resolve("etcd/20240101"))
                 .hasLineCount(1);
         assertThat(binary.exit()).isEqualTo(64);
@@ -160,7 +160,7 @@ class ForeignHistoriesTest {
             g-counter  | add       | 3       | 0
             pn-counter | add       | 4       | 2
             """)
-    void doesNotTakeALateReadForTheLast(String workload, String f, String read, int exit) throws IOException {
+    void doesNotTreatUnmarkedReadAsFinal(String workload, String f, String read, int exit) throws IOException {
         String text = operations(
                 "0 invoke " + f + " :value 1",
                 "0 ok " + f + " :value 1",
@@ -178,7 +178,7 @@ class ForeignHistoriesTest {
     }
 
     @Test
-    void judgesTransactionsOfKafkasTests() throws IOException {
+    void checksKafkaTransactions() throws IOException {
         String text = operations(
                 "0 invoke txn :value [[:send 1 7] [:poll] [:send 1 8]]",
                 "0 ok txn :value [[:send 1 [0 7]] [:poll {}] [:send 1 [1 8]]]",
@@ -195,7 +195,7 @@ class ForeignHistoriesTest {
     }
 
     @Test
-    void takesOneReportOfEtcdsRobustnessTestsAndTheWholeOfIt() throws IOException {
+    void requiresOneCompleteEtcdRobustnessReport() throws IOException {
         String request =
                 "{\"ClientId\":0,\"Input\":{\"Type\":\"range\",\"Range\":{\"Start\":\"k\"}},\"Call\":1,\"Output\":{\"Range\":{},\"Revision\":1},\"Return\":2}";
         file("a/client-1/operations.json", request);
@@ -213,7 +213,7 @@ class ForeignHistoriesTest {
     }
 
     @Test
-    void comesToTheVerdictsOfTheSharedHistories() {
+    void matchesExpectedVerdictsOfExternalHistories() {
         assumeThat(CASES).as("the shared histories lie beside the repository").isDirectory();
 
         for (String[] row : new String[][] {
@@ -231,13 +231,13 @@ class ForeignHistoriesTest {
         }) {
             String path = CASES.resolve(row[0]).toString();
 
-            CommandRun chosen = CommandRun.of("check", path, "--workload", row[1]);
-            CommandRun guessed = CommandRun.of("check", path);
+            CommandRun withWorkload = CommandRun.of("check", path, "--workload", row[1]);
+            CommandRun withoutWorkload = CommandRun.of("check", path);
 
-            assertThat(chosen.exit())
-                    .as(row[0] + ": " + chosen.out() + chosen.err())
+            assertThat(withWorkload.exit())
+                    .as(row[0] + ": " + withWorkload.out() + withWorkload.err())
                     .isEqualTo(Integer.parseInt(row[2]));
-            assertThat(guessed.exit()).as(row[0]).isEqualTo(chosen.exit());
+            assertThat(withoutWorkload.exit()).as(row[0]).isEqualTo(withWorkload.exit());
         }
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.github.dockerjava.api.DockerClient;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.image.LocalImages;
@@ -41,31 +41,31 @@ class ForeignImageTest {
     private String version;
 
     @BeforeEach
-    void tagAnImage() {
-        Needs.containers();
+    void tagImage() {
+        Requires.containers();
         NeedsEtcd.version("3.5");
         client = DockerEngine.connect().client();
         images = new LocalImages(client, line -> {});
         TestedSystem etcd = Systems.named("etcd").create(SystemOptions.local(Map.of(), Optional.of("3.5")));
         version = String.valueOf(etcd.description().get("version"));
-        client.tagImageCmd(images.built(etcd.recipe(Optional.empty())), REPOSITORY, "test")
+        client.tagImageCmd(images.buildIfMissing(etcd.imageSpec(Optional.empty())), REPOSITORY, "test")
                 .exec();
     }
 
     @AfterEach
-    void removeTheTag() {
+    void removeTag() {
         if (client != null) {
             client.removeImageCmd(IMAGE).withNoPrune(true).exec();
         }
     }
 
     @Test
-    void runsWithTheImagesFlagsAndVersionWhereNoProgramIsInstalled() throws Exception {
-        images.pod(); // build it now: the run below has an empty PATH
+    void usesFlagsAndVersionOfImageWhenEtcdIsNotInstalled() throws Exception {
+        images.sidecar(); // build it now: the run below has an empty PATH
 
-        Path told = runs.resolve("output.log");
-        Process run = OwnJvm.start(
-                told,
+        Path outputFile = runs.resolve("output.log");
+        Process run = ForkedJvm.start(
+                outputFile,
                 Map.of("PATH", Files.createDirectory(runs.resolve("nothing")).toString()),
                 "test",
                 "--env=docker",
@@ -77,33 +77,33 @@ class ForeignImageTest {
                 "--runs=" + runs);
 
         assertThat(run.waitFor(120, TimeUnit.SECONDS)).isTrue();
-        assertThat(run.exitValue()).as(Files.readString(told)).isZero();
+        assertThat(run.exitValue()).as(Files.readString(outputFile)).isZero();
         assertThat(Files.readString(file("run.json")))
                 .contains(
                         "\"version\" : \"" + version + "\"", "\"image\" : \"" + IMAGE + "\"", "\"pre-vote\" : \"on\"");
         assertThat(Files.readString(file("nodes/n1/container.log")))
                 .contains("--pre-vote=true")
                 .doesNotContain("--logger=zap");
-        assertThat(questions()).isEmpty();
+        assertThat(probeContainers()).isEmpty();
     }
 
     @Test
-    void refusesAnImageThatHasNoEtcdInOneLine() {
-        String pod = images.pod();
+    void rejectsImageWithoutEtcd() {
+        String pod = images.sidecar();
 
-        CommandRun refused = CommandRun.of("test", "--env=docker", "--system=etcd", "--image=" + pod, "--runs=" + runs);
+        CommandRun run = CommandRun.of("test", "--env=docker", "--system=etcd", "--image=" + pod, "--runs=" + runs);
 
-        assertThat(refused.exit()).isEqualTo(ExitCode.HARNESS.number());
-        assertThat(refused.err()).contains("image " + pod, "etcd --version");
-        assertThat(refused.err().lines()).hasSize(1);
-        assertThat(questions()).isEmpty();
+        assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(run.err()).contains("image " + pod, "etcd --version");
+        assertThat(run.err().lines()).hasSize(1);
+        assertThat(probeContainers()).isEmpty();
     }
 
     @Test
-    void refusesAReaperWhoseImageIsMissingInOneLineAndAtOnce() throws Exception {
-        Path told = runs.resolve("output.log");
-        Process run = OwnJvm.start(
-                told,
+    void failsFastWhenRyukImageIsMissing() throws Exception {
+        Path outputFile = runs.resolve("output.log");
+        Process run = ForkedJvm.start(
+                outputFile,
                 Map.of(
                         "TESTCONTAINERS_RYUK_DISABLED",
                         "false",
@@ -114,13 +114,13 @@ class ForeignImageTest {
 
         assertThat(run.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(run.exitValue()).isEqualTo(ExitCode.HARNESS.number());
-        assertThat(Files.readAllLines(told))
+        assertThat(Files.readAllLines(outputFile))
                 .singleElement(STRING)
                 .contains("elsewhere/not-there:0", "TESTCONTAINERS_RYUK_DISABLED=true");
     }
 
     /** Returns the remaining containers that were started to probe an image. */
-    private List<String> questions() {
+    private List<String> probeContainers() {
         return client.listContainersCmd().withShowAll(true).exec().stream()
                 .map(container -> container.getNames()[0])
                 .filter(name -> name.startsWith(
@@ -129,8 +129,8 @@ class ForeignImageTest {
     }
 
     private Path file(String name) throws IOException {
-        try (Stream<Path> found = Files.walk(runs)) {
-            return found.filter(path -> path.endsWith(name) && !path.toString().contains("latest"))
+        try (Stream<Path> paths = Files.walk(runs)) {
+            return paths.filter(path -> path.endsWith(name) && !path.toString().contains("latest"))
                     .findFirst()
                     .orElseThrow();
         }

@@ -49,7 +49,7 @@ class LauncherTest {
 
     @Test
     void exitsWithUsageErrorWhenAJvmOptionIsMistyped() throws Exception {
-        OwnJvm.Result result = launch(Map.of("SCHISM_JAVA_OPTS", "-Xmx8gb"), "--version");
+        ForkedJvm.Result result = launch(Map.of("SCHISM_JAVA_OPTS", "-Xmx8gb"), "--version");
 
         assertThat(result.exit()).isEqualTo(ExitCode.USAGE.number());
         assertThat(result.output()).hasLineCount(1).contains("SCHISM_JAVA_OPTS", "Invalid maximum heap size");
@@ -57,7 +57,7 @@ class LauncherTest {
 
     @Test
     void exitsWithHarnessErrorWhenTheJvmCannotStart() throws Exception {
-        OwnJvm.Result result = launch(Map.of("JAVA_TOOL_OPTIONS", "-Xmx1k"), "--help");
+        ForkedJvm.Result result = launch(Map.of("JAVA_TOOL_OPTIONS", "-Xmx1k"), "--help");
 
         assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
         assertThat(result.output()).hasLineCount(1).contains("does not start", "Too small maximum heap");
@@ -67,15 +67,15 @@ class LauncherTest {
     void exitsWithHarnessErrorWhenTheBuildIsMissing() throws Exception {
         Files.delete(jar);
 
-        OwnJvm.Result result = launch(Map.of(), "--version");
+        ForkedJvm.Result result = launch(Map.of(), "--version");
 
         assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
         assertThat(result.output()).hasLineCount(1).contains("main class", ".built");
     }
 
     @Test
-    void addsUserOptionsToItsOwnAndLetsThemChooseTheCollector() throws Exception {
-        OwnJvm.Result result =
+    void appendsUserJvmOptionsAndAllowsOverridingCollector() throws Exception {
+        ForkedJvm.Result result =
                 launch(Map.of("SCHISM_JAVA_OPTS", "-XX:+UseG1GC -XX:+PrintCommandLineFlags"), "--version");
 
         assertThat(result.exit()).as(result.output()).isZero();
@@ -93,20 +93,20 @@ class LauncherTest {
             }
         }
 
-        OwnJvm.Result result =
+        ForkedJvm.Result result =
                 launch(Map.of("SCHISM_JAVA_OPTS", "-Xmx16m -XX:+UseSerialGC"), "check", history.toString());
 
         assertThat(result.exit()).as(result.output()).isEqualTo(ExitCode.HARNESS.number());
         assertThat(result.output()).contains("is full", "SCHISM_JAVA_OPTS=-Xmx1g");
     }
 
-    private OwnJvm.Result launch(Map<String, String> environment, String... arguments) throws Exception {
+    private ForkedJvm.Result launch(Map<String, String> environment, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(home.resolve("schism").toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder launcher = new ProcessBuilder(command);
         launcher.environment().remove("SCHISM_JAVA_OPTS");
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
         launcher.environment().putAll(environment);
-        return OwnJvm.Result.of(launcher);
+        return ForkedJvm.Result.of(launcher);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Wrapping;
 import io.schism.harness.lessons.Lesson;
-import io.schism.harness.lessons.LessonBook;
+import io.schism.harness.lessons.LessonCatalog;
 import io.schism.results.report.CommandLine;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -22,14 +22,14 @@ class LearnCommandTest {
         CommandRun run = CommandRun.of("learn", "--lang", language);
 
         assertThat(run.exit()).isZero();
-        assertThat(LessonBook.all().stream().map(Lesson::number))
+        assertThat(LessonCatalog.all().stream().map(Lesson::number))
                 .allSatisfy(number -> assertThat(run.out()).containsPattern("(?m)^ +" + number + "  \\S"));
         assertThat(run.out().lines()).allMatch(line -> Wrapping.columns(line) <= 100);
     }
 
     @ParameterizedTest
     @CsvSource({"99, there is no lesson 99; choose one of", "three, Invalid value"})
-    void refusesALessonThatIsNotThere(String number, String reason) {
+    void rejectsUnknownLesson(String number, String reason) {
         CommandRun run = CommandRun.of("learn", number);
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
@@ -37,7 +37,7 @@ class LearnCommandTest {
     }
 
     @Test
-    void refusesALanguageThatItDoesNotSpeak() {
+    void rejectsUnsupportedLanguage() {
         CommandRun run = CommandRun.of("learn", "--lang", "tlh");
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
@@ -47,7 +47,7 @@ class LearnCommandTest {
     /** Plays the shortest lesson that uses real servers. Its result does not depend on timing luck. */
     @Test
     @Timeout(300)
-    void playsALessonOnServers(@TempDir Path runs) {
+    void runsLessonOnRealServers(@TempDir Path runs) {
         CommandRun run = CommandRun.of("learn", "14", "--yes", "--lang", "en", "--runs", runs.toString());
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
@@ -60,7 +60,7 @@ class LearnCommandTest {
     }
 
     @Test
-    void neverBreaksACommand() {
+    void neverWrapsInsideCommand() {
         String text = "Run ./schism clean --hosts a,b or ./schism bugs stale-read to see";
 
         assertThat(Wrapping.wrapped(text, 6).lines())

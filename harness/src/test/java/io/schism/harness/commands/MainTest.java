@@ -20,7 +20,7 @@ class MainTest {
                 "check x --threads many",
                 "check x --null-read maybe"
             })
-    void reportsWrongUsageInOneLineAndExitsWith64(String arguments) {
+    void reportsUsageErrorOnOneLineAndExitsWith64(String arguments) {
         CommandRun run = CommandRun.of(arguments.isEmpty() ? new String[0] : arguments.split(" "));
 
         assertThat(run.exit()).isEqualTo(64);
@@ -41,7 +41,7 @@ class MainTest {
     }
 
     @Test
-    void showsTheSameHelpWithoutTheOptionsOfItsCommands() {
+    void showsSameHelpWhenSubcommandsAreNotLoaded() {
         assertThat(Main.commandLine(name -> false).getUsageMessage())
                 .isEqualTo(Main.commandLine().getUsageMessage());
     }
@@ -95,14 +95,14 @@ class MainTest {
     }
 
     @Test
-    void suggestsWhatAMisspeltWordMayMean() {
+    void suggestsCorrectionForMisspelledArgument() {
         assertThat(CommandRun.of("nigtly").err()).contains("there is no command nigtly; did you mean nightly");
         assertThat(CommandRun.of("test", "--fault", "kill").err())
                 .contains("there is no option --fault; did you mean ", "--faults");
     }
 
     @Test
-    void refusesImpossibleBenchmarks() {
+    void rejectsInvalidBenchmarkOptions() {
         for (String[] arguments : new String[][] {
             {"bench", "systems", "--processes", "0"},
             {"bench", "systems", "--slices", "0"},

@@ -26,7 +26,7 @@ class ReferencePageTest {
     private static final Map<String, String> PAGES = pages();
 
     @BeforeAll
-    static void write() throws IOException {
+    static void regenerateIfRequested() throws IOException {
         if ("write".equals(System.getProperty("pages"))) {
             for (Map.Entry<String, String> page : PAGES.entrySet()) {
                 Files.writeString(DOCS.resolve(page.getKey()), page.getValue());
@@ -36,7 +36,7 @@ class ReferencePageTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void saysWhatTheCodeSays(String file) throws IOException {
+    void isUpToDate(String file) throws IOException {
         assertThat(DOCS.resolve(file))
                 .as("docs/%s is out of date: run .ci/docs", file)
                 .exists()
@@ -55,7 +55,7 @@ class ReferencePageTest {
             pages.put("reference/" + page.file(), page.text());
         }
         pages.put("reference/elections.svg", ElectionPlot.svg());
-        StringBuilder commands = new StringBuilder(ReferencePage.WRITTEN
+        StringBuilder commands = new StringBuilder(ReferencePage.HEADER
                 + "# Commands\n\nThe output of `--help` for each command, and of `--help-all` for `test`.\n");
         CommandLine schism = Main.commandLine();
         TestHelp.showAll(schism.getSubcommands().get("test"));

@@ -14,7 +14,7 @@ class ServeCommandTest {
     private Path directory;
 
     @Test
-    void refusesAnImpossiblePort() {
+    void rejectsPortOutOfRange() {
         CommandRun run = CommandRun.of("serve", "--port", "70000");
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
@@ -22,7 +22,7 @@ class ServeCommandTest {
     }
 
     @Test
-    void refusesAFileInsteadOfADirectory() throws IOException {
+    void rejectsFileAsRunsDirectory() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
         CommandRun run = CommandRun.of("serve", "--runs", file.toString());
@@ -32,7 +32,7 @@ class ServeCommandTest {
     }
 
     @Test
-    void refusesADirectoryThatDoesNotExist() {
+    void rejectsMissingRunsDirectory() {
         CommandRun run =
                 CommandRun.of("serve", "--runs", directory.resolve("misspelt").toString());
 

@@ -29,28 +29,28 @@ class SimulateCommandTest {
 
     /** Simulations are deterministic, so the guide's examples must match exactly. */
     @Test
-    void printsWhatTheGuideShows() throws IOException {
+    void matchesExamplesInGuide() throws IOException {
         Matcher example =
                 Pattern.compile("```\\n\\$ ./schism (.*)\\n([^`]*)```").matcher(Files.readString(GUIDE));
-        List<String> shown = new ArrayList<>();
+        List<String> commands = new ArrayList<>();
         while (example.find()) {
-            CommandRun run = CommandRun.of(words(example.group(1)));
+            CommandRun run = CommandRun.of(splitArguments(example.group(1)));
             assertThat(run.out()).as("the example in %s is out of date", GUIDE).isEqualTo(example.group(2));
-            shown.add(example.group(1));
+            commands.add(example.group(1));
         }
-        assertThat(shown).hasSize(2);
+        assertThat(commands).hasSize(2);
     }
 
-    private static String[] words(String command) {
+    private static String[] splitArguments(String command) {
         return Pattern.compile("'([^']*)'|(\\S+)")
                 .matcher(command)
                 .results()
-                .map(word -> word.group(1) == null ? word.group(2) : word.group(1))
+                .map(token -> token.group(1) == null ? token.group(2) : token.group(1))
                 .toArray(String[]::new);
     }
 
     @Test
-    void drawsThePageAndMarksItAsSimulated() throws IOException {
+    void writesReportMarkedAsSimulated() throws IOException {
         Path page = directory.resolve("page.html");
 
         CommandRun run = CommandRun.of(
@@ -62,7 +62,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void takesFractionsOfAMillisecond() {
+    void acceptsFractionalMilliseconds() {
         CommandRun run = CommandRun.of(
                 ("simulate --heartbeat 100ms --election-timeout 2s --rtt 1.5ms --pause 2500ms --trials 100")
                         .split(" "));
@@ -86,7 +86,7 @@ class SimulateCommandTest {
                 "--election-timeout | 200ms | must be at least five heartbeats",
                 "--page | /nowhere/page.html | cannot be written"
             })
-    void refusesWrongUsageInOneLine(String option, String value, String reason) {
+    void reportsUsageErrorOnOneLine(String option, String value, String reason) {
         CommandRun run = CommandRun.of("simulate", option, value);
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
@@ -96,26 +96,28 @@ class SimulateCommandTest {
 
     @Test
     @Timeout(120)
-    void theLibraryExampleCompilesAndPrintsWhatItIsSaidTo() throws Exception {
+    void libraryExamplePrintsDocumentedOutput() throws Exception {
         String guide = Files.readString(GUIDE);
         Matcher code = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(guide);
-        Matcher promise = Pattern.compile("This prints `([^`]+)`").matcher(guide);
-        assertThat(code.find() && promise.find()).isTrue();
+        Matcher expectedOutput = Pattern.compile("This prints `([^`]+)`").matcher(guide);
+        assertThat(code.find() && expectedOutput.find()).isTrue();
         Path source = Files.writeString(directory.resolve("Example.java"), code.group(1));
-        ByteArrayOutputStream complaints = new ByteArrayOutputStream();
+        ByteArrayOutputStream diagnostics = new ByteArrayOutputStream();
 
-        int compiled = ToolProvider.getSystemJavaCompiler()
-                .run(null, complaints, complaints, "-proc:none", "-d", directory.toString(), source.toString());
-        assertThat(compiled).as(complaints.toString(StandardCharsets.UTF_8)).isZero();
+        int compilerExit = ToolProvider.getSystemJavaCompiler()
+                .run(null, diagnostics, diagnostics, "-proc:none", "-d", directory.toString(), source.toString());
+        assertThat(compilerExit)
+                .as(diagnostics.toString(StandardCharsets.UTF_8))
+                .isZero();
 
         String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
-        Path printed = directory.resolve("printed");
+        Path outputFile = directory.resolve("printed");
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, "Example")
                 .redirectErrorStream(true)
-                .redirectOutput(printed.toFile())
+                .redirectOutput(outputFile.toFile())
                 .start();
         assertThat(example.waitFor(100, TimeUnit.SECONDS)).isTrue();
-        assertThat(printed).content().startsWith(promise.group(1));
+        assertThat(outputFile).content().startsWith(expectedOutput.group(1));
     }
 }

@@ -10,7 +10,7 @@ import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Aliases.Alias;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,8 +64,8 @@ class SpellingsTest {
                                         catalog.parse(family.name() + ":" + old).items())
                                 .singleElement()
                                 .hasToString(family.name() + ":" + current));
-            case TARGET -> assertThat(Target.parse(old).word()).isEqualTo(current);
-            case INTENSITY -> assertThat(Profile.parse(old).word()).isEqualTo(current);
+            case TARGET -> assertThat(Target.parse(old).id()).isEqualTo(current);
+            case INTENSITY -> assertThat(Intensity.parse(old).id()).isEqualTo(current);
             case LEADER_FAULT ->
                 assertThat(Outages.Way.valueOf(
                                         Aliases.value("--leader-fault", old).toUpperCase(Locale.ROOT))
@@ -78,8 +78,8 @@ class SpellingsTest {
                         .isPresent()
                         .isEqualTo(BugPlans.lines("builtin:" + current));
             case SETTING -> {
-                Map<String, String> given = Map.of(old.split("=")[0], old.split("=")[1]);
-                assertThat(Settings.of(Systems.named("ratis").settings(), Aliases.settings("ratis", given))
+                Map<String, String> settings = Map.of(old.split("=")[0], old.split("=")[1]);
+                assertThat(Settings.of(Systems.named("ratis").settings(), Aliases.settings("ratis", settings))
                                 .all())
                         .containsEntry(current.split("=")[0], current.split("=")[1]);
             }
@@ -125,8 +125,8 @@ class SpellingsTest {
             help bench engine                                    | bench engine --help
             maelstrom test --bin x --nemesis kill --time-limit 5 | maelstrom test --bin x --nemesis kill --time-limit 5
             """)
-    void passesOnlyCurrentSpellingsToCommands(String typed, String expected) {
-        assertThat(Main.commandLine().parseArgs(typed.split(" ")).originalArgs())
+    void passesOnlyCurrentSpellingsToCommands(String commandLine, String expected) {
+        assertThat(Main.commandLine().parseArgs(commandLine.split(" ")).originalArgs())
                 .containsExactly(expected.split(" "));
     }
 
@@ -138,8 +138,8 @@ class SpellingsTest {
             test --node                      | did you mean --nodes
             test --faults partition@follower | fault partition does not support the target follower
             """)
-    void explainsWhatToTypeInstead(String typed, String hint) {
-        CommandRun run = CommandRun.of(typed.split(" "));
+    void suggestsCorrectSpelling(String commandLine, String hint) {
+        CommandRun run = CommandRun.of(commandLine.split(" "));
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.err().lines()).singleElement().asString().contains(hint);

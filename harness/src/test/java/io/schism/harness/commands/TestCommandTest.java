@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(180)
 class TestCommandTest {
     @TempDir
-    Path folder;
+    Path tempDir;
 
     @ParameterizedTest
     @CsvSource(
@@ -61,29 +61,29 @@ class TestCommandTest {
                 "--fault-interval 2s --plan builtin:power-failure | --fault-interval has no effect with --plan",
                 "--nodes 1 --plan nowhere.jsonl | nowhere.jsonl"
             })
-    void answersWrongUsageInOneLineWithTheMend(String arguments, String mend) throws IOException {
+    void reportsUsageErrorWithHintOnOneLine(String arguments, String hint) throws IOException {
         CommandRun run = run(arguments.split(" "));
 
         assertThat(run.exit()).as(run.err()).isEqualTo(64);
         assertThat(run.err().lines().filter(line -> line.startsWith("schism: ")))
                 .singleElement()
                 .asString()
-                .contains(mend);
-        assertThat(left()).isEmpty();
+                .contains(hint);
+        assertThat(leftovers()).isEmpty();
     }
 
     @Test
-    void refusesAPlanThatCannotBeCarriedOutBeforeAnythingStarts() throws IOException {
-        Path plans = Files.createDirectory(folder.resolve("plans"));
-        Path misspelt =
+    void rejectsInvalidPlanBeforeStartup() throws IOException {
+        Path plans = Files.createDirectory(tempDir.resolve("plans"));
+        Path misspelledPlan =
                 Files.writeString(plans.resolve("misspelt.jsonl"), line("packet", "delay", "{\"dealy\":\"2s\"}"));
-        Path unknown = Files.writeString(plans.resolve("unknown.jsonl"), line("kill", "twice", "{}"));
-        Path lone = Files.writeString(plans.resolve("lone.jsonl"), line("partition", "halves", "{}"));
+        Path unknownVariantPlan = Files.writeString(plans.resolve("unknown.jsonl"), line("kill", "twice", "{}"));
+        Path singleNodePlan = Files.writeString(plans.resolve("lone.jsonl"), line("partition", "halves", "{}"));
 
         assertThat(List.of(
-                        run("--plan", misspelt.toString()),
-                        run("--plan", unknown.toString()),
-                        run("--nodes", "1", "--plan", lone.toString())))
+                        run("--plan", misspelledPlan.toString()),
+                        run("--plan", unknownVariantPlan.toString()),
+                        run("--nodes", "1", "--plan", singleNodePlan.toString())))
                 .allSatisfy(run -> {
                     assertThat(run.exit()).isEqualTo(64);
                     assertThat(run.err()).doesNotContain("starting");
@@ -100,7 +100,7 @@ class TestCommandTest {
     }
 
     @Test
-    void recordsEveryOptionThatMakesARunWhatItIs() {
+    void recordsEveryOptionThatAffectsTheRun() {
         Set<String> recorded = RunConfiguration.builder().build().toMap().keySet();
 
         assertThat(Main.commandLine()
@@ -116,17 +116,17 @@ class TestCommandTest {
     }
 
     @Test
-    void answersAMissingProgramWith70() throws IOException {
+    void exitsWith70WhenBinaryIsMissing() throws IOException {
         CommandRun run = run("--system", "etcd", "--binary", "/nowhere/etcd");
 
         assertThat(run.exit()).as(run.err()).isEqualTo(70);
         assertThat(run.err()).contains("/nowhere/etcd");
-        assertThat(left()).isEmpty();
+        assertThat(leftovers()).isEmpty();
     }
 
     @Test
-    void answersARunsDirectoryThatIsAFileWith70() throws IOException {
-        Path file = Files.writeString(folder.resolve("runs"), "taken");
+    void exitsWith70WhenRunsDirectoryIsAFile() throws IOException {
+        Path file = Files.writeString(tempDir.resolve("runs"), "taken");
 
         CommandRun run = run();
 
@@ -135,7 +135,7 @@ class TestCommandTest {
     }
 
     @Test
-    void runsASmallClusterAndTellsItsOutcomeAsJson() throws IOException {
+    void runsSmallClusterAndPrintsJson() throws IOException {
         CommandRun run =
                 run("--json", "--nodes", "1", "--faults", "none", "--time-limit", "3s", "--rate", "100", "--seed", "7");
 
@@ -148,21 +148,21 @@ class TestCommandTest {
         assertThat(directory.resolve("report.html")).isNotEmptyFile();
         assertThat(Files.readString(directory.resolve("run.json"))).contains("\"--seed\", \"7\"");
 
-        CommandRun again = CommandRun.of("check", directory.toString());
-        assertThat(again.exit()).as(again.err()).isZero();
-        assertThat(again.out()).startsWith("valid ");
+        CommandRun recheck = CommandRun.of("check", directory.toString());
+        assertThat(recheck.exit()).as(recheck.err()).isZero();
+        assertThat(recheck.out()).startsWith("valid ");
     }
 
     private CommandRun run(String... arguments) {
-        List<String> words =
-                new ArrayList<>(List.of("test", "--runs", folder.resolve("runs").toString()));
-        words.addAll(List.of(arguments));
-        return CommandRun.of(words.toArray(new String[0]));
+        List<String> command = new ArrayList<>(
+                List.of("test", "--runs", tempDir.resolve("runs").toString()));
+        command.addAll(List.of(arguments));
+        return CommandRun.of(command.toArray(new String[0]));
     }
 
-    private List<Path> left() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(path -> !path.equals(folder)).toList();
+    private List<Path> leftovers() throws IOException {
+        try (Stream<Path> files = Files.walk(tempDir)) {
+            return files.filter(path -> !path.equals(tempDir)).toList();
         }
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the problems that {@code schism tune} reports without starting a cluster. */
 class TuneCommandTest {
     @Test
-    void namesAnElectionTimeoutBelowTheRoundTrip() {
+    void reportsInvalidWhenElectionTimeoutIsBelowRoundTrip() {
         CommandRun run = CommandRun.of("tune", "--check", "heartbeat=10ms,election-timeout=60ms", "--rtt", "80ms");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
@@ -22,7 +22,7 @@ class TuneCommandTest {
     }
 
     @Test
-    void namesASessionTimeoutBelowThePause() {
+    void reportsInvalidWhenSessionTimeoutIsBelowPause() {
         CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--pause", "3s");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
@@ -30,8 +30,8 @@ class TuneCommandTest {
     }
 
     @Test
-    void namesLogsWithoutPausesAndWhatLogsDoNotTell(@TempDir Path folder) throws IOException {
-        Path log = Files.writeString(folder.resolve("n1.log"), "n1 became leader\n");
+    void reportsUsageErrorWhenLogsContainNoPause(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(directory.resolve("n1.log"), "n1 became leader\n");
 
         CommandRun run = CommandRun.of("tune", "--from-logs", log.toString());
 
@@ -40,9 +40,9 @@ class TuneCommandTest {
     }
 
     @Test
-    void usesThePauseOfALogOfAnOldRatis(@TempDir Path folder) throws IOException {
+    void readsPauseFromLegacyRatisLog(@TempDir Path directory) throws IOException {
         Path log = Files.writeString(
-                folder.resolve("n1.log"),
+                directory.resolve("n1.log"),
                 "WARN JvmPauseMonitor - Detected pause in JVM or host machine (eg GC): pause of approximately 4321ms\n");
 
         CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), "--check", "session-timeout=2s");
@@ -51,8 +51,8 @@ class TuneCommandTest {
     }
 
     @Test
-    void rejectsTheSettingUnderWhichASlowSyncCostTheLeadership(@TempDir Path folder) throws IOException {
-        Path log = Files.writeString(folder.resolve("n1.log"), """
+    void rejectsSettingWhenSlowFsyncCausedElection(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(directory.resolve("n1.log"), """
                 {"ts":"2026-02-03T08:12:03.000Z","msg":"slow fdatasync","took":"2.4s","expected-duration":"1s"}
                 {"ts":"2026-02-03T08:12:03.011Z","msg":"raft.node: 3c changed leader from 3c to 1a at term 8"}
                 """);
@@ -74,9 +74,9 @@ class TuneCommandTest {
                 "--check=heartbeat=500ms,election-timeout=5s | 2 | 1 election that no logged pause explains",
                 "--check=heartbeat=100ms,election-timeout=1s | 1 | INVALID  A leader pause of 1.2 s can cause"
             })
-    void approvesNothingWhileAnElectionIsUnexplained(String option, int exit, String text, @TempDir Path folder)
+    void approvesNothingWhileAnElectionIsUnexplained(String option, int exit, String text, @TempDir Path directory)
             throws IOException {
-        Path log = Files.writeString(folder.resolve("n1.log"), """
+        Path log = Files.writeString(directory.resolve("n1.log"), """
                 2026-02-03 07:00:00.000000 W | wal: sync duration of 1.2s, expected less than 1s
                 2026-02-03 07:30:00.000000 W | wal: sync duration of 9
                 raft2026/02/03 08:12:03 INFO: raft.node: 3c changed leader from 3c to 1a at term 8
@@ -90,8 +90,8 @@ class TuneCommandTest {
     }
 
     @Test
-    void rejectsAPauseThatNoSettingToleratesAndOffersTheNextOne(@TempDir Path folder) throws IOException {
-        Path log = Files.writeString(folder.resolve("n1.log"), """
+    void suggestsNextLongestPauseWhenNoSettingToleratesLongest(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(directory.resolve("n1.log"), """
                 Detected pause in JVM or host machine approximately 0.620s with 0.600s GC time.
                 Detected pause in JVM or host machine approximately 95.100s without any GCs.
                 """);
@@ -115,7 +115,7 @@ class TuneCommandTest {
                 "--budget 0s | --budget (0s) must be longer",
                 "--rtt 1,5ms | is not a duration; write it as 500ms, 1.5s or 1m30s"
             })
-    void refusesWrongUsage(String arguments, String reason) {
+    void rejectsInvalidOptions(String arguments, String reason) {
         CommandRun run = CommandRun.of(("tune " + arguments).split(" "));
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
@@ -123,7 +123,7 @@ class TuneCommandTest {
     }
 
     @Test
-    void refusesSessionsWhereThereAreNone() {
+    void rejectsSessionTimeoutForRatis() {
         CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--system", "ratis");
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());

@@ -7,7 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.harness.run.RunOutcome;
 import io.schism.nemesis.target.Node;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import io.schism.workloads.client.Outcome;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +31,7 @@ class ClusterTestTest {
     Path runs;
 
     @Test
-    void convictsAStoreThatReadsOldCopiesAndShowsTheCalls() {
+    void reportsStaleReadsWithCounterexample() {
         assertThatThrownBy(() -> test(new ToyStore(true)).workload("register").verify())
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("INVALID  register on ToyStore")
@@ -41,7 +41,7 @@ class ClusterTestTest {
     }
 
     @Test
-    void passesTheSameStoreWhenItReadsWhereItWrites() {
+    void reportsValidWhenReadsGoToThePrimary() {
         RunOutcome outcome = test(new ToyStore(false)).workload("register").run();
 
         assertThat(outcome.result().verdict())
@@ -50,7 +50,7 @@ class ClusterTestTest {
     }
 
     @Test
-    void killsNodesAndAsksThemForTheProof() {
+    void verifiesKillsByProbingNodes() {
         RunOutcome outcome = test(new ToyStore(false))
                 .faults("kill")
                 .faultInterval(Duration.ofSeconds(1))
@@ -65,19 +65,19 @@ class ClusterTestTest {
         assertThat(RecordedCall.of(outcome.record().history()))
                 .filteredOn(call -> call.errorKind() == ErrorKind.NOT_APPLIED)
                 .isNotEmpty()
-                .noneMatch(RecordedCall::answered);
+                .noneMatch(RecordedCall::served);
     }
 
     @Test
-    void tellsANodeThatRefusedFromOneThatWasNotReached() {
-        Outcome unreached = ClientAnswer.of(
+    void distinguishesRejectionFromUnavailability() {
+        Outcome unavailableOutcome = ClientOutcomes.of(
                 (operation, arguments) -> {
                     throw new NotAppliedException("Connection refused");
                 },
                 "read",
                 List.of(),
                 Outcome::ok);
-        Outcome refused = ClientAnswer.of(
+        Outcome rejectedOutcome = ClientOutcomes.of(
                 (operation, arguments) -> {
                     throw NotAppliedException.refused("the transaction was aborted");
                 },
@@ -85,18 +85,19 @@ class ClusterTestTest {
                 List.of(),
                 Outcome::ok);
 
-        assertThat(unreached).isEqualTo(Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: Connection refused"));
-        assertThat(refused).isEqualTo(Outcome.fail("the node refused: the transaction was aborted"));
+        assertThat(unavailableOutcome)
+                .isEqualTo(Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: Connection refused"));
+        assertThat(rejectedOutcome).isEqualTo(Outcome.fail("the node refused: the transaction was aborted"));
     }
 
     @Test
-    void aFaultThatTheClusterCannotHaveIsNamedWithItsMend() {
+    void namesMissingMethodsWhenFaultIsUnsupported() {
         assertThatThrownBy(() -> test(new ToyStore(false)).faults("partition"))
                 .hasMessage("fault partition requires ToyStore to implement cut(), heal() and lost(); see Cluster");
     }
 
     @Test
-    void saysWhyANodeIsNeverReady() {
+    void reportsExceptionFromReadyAsLogTail() {
         Cluster broken = new Cluster() {
             @Override
             public void start() {}
@@ -117,7 +118,7 @@ class ClusterTestTest {
     }
 
     @Test
-    void anOrdinaryClassIsASpecification() {
+    void checksAgainstSpecificationClass() {
         assertThat(test(new Stacks(false))
                         .specification(Stack.class)
                         .run()
@@ -133,7 +134,7 @@ class ClusterTestTest {
     }
 
     @Test
-    void theSameSeedTwiceDoesNotMeetItsOldKeys() {
+    void usesFreshKeysWhenSeedIsRepeated() {
         ToyStore store = new ToyStore(false);
         store.start();
         for (int i = 0; i < 2; i++) {
@@ -147,9 +148,9 @@ class ClusterTestTest {
     }
 
     @Test
-    void identifiersNeedNotGrowOrBeNumbers() {
+    void acceptsDecreasingAndNonNumericIds() {
         AtomicLong last = new AtomicLong();
-        for (LongFunction<Object> form :
+        for (LongFunction<Object> idFormat :
                 List.<LongFunction<Object>>of(number -> 1_000_000 - number, number -> "id-" + number)) {
             RunOutcome outcome = test(new Cluster() {
                         @Override
@@ -157,7 +158,7 @@ class ClusterTestTest {
 
                         @Override
                         public ClusterClient client() {
-                            return (operation, arguments) -> form.apply(last.incrementAndGet());
+                            return (operation, arguments) -> idFormat.apply(last.incrementAndGet());
                         }
                     })
                     .workload("unique-ids")
@@ -169,10 +170,10 @@ class ClusterTestTest {
     }
 
     @Test
-    void equalSetsAreEqualAnswers() {
-        assertThat(ClientAnswer.plain(new LinkedHashSet<>(List.of(3, 1, 2))))
-                .isEqualTo(ClientAnswer.plain(new LinkedHashSet<>(List.of(1, 2, 3))));
-        assertThat(ClientAnswer.plain(List.of(3, 1))).isEqualTo(List.of(3L, 1L));
+    void normalizesEqualSetsToEqualLists() {
+        assertThat(ClientOutcomes.normalize(new LinkedHashSet<>(List.of(3, 1, 2))))
+                .isEqualTo(ClientOutcomes.normalize(new LinkedHashSet<>(List.of(1, 2, 3))));
+        assertThat(ClientOutcomes.normalize(List.of(3, 1))).isEqualTo(List.of(3L, 1L));
     }
 
     private ClusterTest test(Cluster cluster) {
@@ -203,9 +204,9 @@ class ClusterTestTest {
     }
 
     /** A single node with one stack per key. The seeded bug pops the oldest element. */
-    private record Stacks(boolean wrong, Map<String, Deque<Long>> all) implements Cluster {
-        private Stacks(boolean wrong) {
-            this(wrong, new ConcurrentHashMap<>());
+    private record Stacks(boolean seededBug, Map<String, Deque<Long>> all) implements Cluster {
+        private Stacks(boolean seededBug) {
+            this(seededBug, new ConcurrentHashMap<>());
         }
 
         @Override
@@ -220,7 +221,7 @@ class ClusterTestTest {
                         stack.push((Long) arguments.get(1));
                         return null;
                     }
-                    return wrong ? stack.pollLast() : stack.poll();
+                    return seededBug ? stack.pollLast() : stack.poll();
                 }
             };
         }

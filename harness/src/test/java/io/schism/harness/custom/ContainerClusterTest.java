@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.Verdict;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.run.RunOutcome;
@@ -34,11 +34,11 @@ class ContainerClusterTest {
     Path runs;
 
     @Test
-    void killsAndRestartsContainersAndJudgesWhatTheyAnswer() {
-        Needs.etcd();
-        Needs.containers();
+    void killsAndRestartsContainersWithoutViolation() {
+        Requires.etcd();
+        Requires.containers();
         LocalImages images = new LocalImages(DockerEngine.connect().client(), line -> {});
-        String image = images.built(
+        String image = images.buildIfMissing(
                 Systems.named("etcd").images(List.of("etcd"), line -> {}).get(0));
 
         RunOutcome outcome = ClusterTest.of(new OneEtcd(image))
@@ -74,11 +74,11 @@ class ContainerClusterTest {
             return (operation, arguments) -> {
                 String key = (String) arguments.get(0);
                 return switch (operation) {
-                    case "read" -> value(call("range", "{\"key\":\"%s\"}".formatted(coded(key))));
+                    case "read" -> value(call("range", "{\"key\":\"%s\"}".formatted(base64(key))));
                     case "write" -> call("put", put(key, arguments.get(1)));
                     case "cas" ->
                         call("txn", """
-                            {"compare":[{"key":"%s","target":"VALUE","value":"%s"}],"success":[{"requestPut":%s}]}""".formatted(coded(key), coded(arguments.get(1)), put(key, arguments.get(2))))
+                            {"compare":[{"key":"%s","target":"VALUE","value":"%s"}],"success":[{"requestPut":%s}]}""".formatted(base64(key), base64(arguments.get(1)), put(key, arguments.get(2))))
                                 .path("succeeded")
                                 .asBoolean();
                     default -> throw new IllegalArgumentException(operation);
@@ -92,18 +92,18 @@ class ContainerClusterTest {
                     .timeout(Duration.ofSeconds(1))
                     .POST(HttpRequest.BodyPublishers.ofString(body))
                     .build();
-            var answer = http.send(request, BodyHandlers.ofString());
-            if (answer.statusCode() != 200) {
-                throw new IllegalStateException(answer.body());
+            var response = http.send(request, BodyHandlers.ofString());
+            if (response.statusCode() != 200) {
+                throw new IllegalStateException(response.body());
             }
-            return new ObjectMapper().readTree(answer.body());
+            return new ObjectMapper().readTree(response.body());
         }
 
         private static String put(String key, Object value) {
-            return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(coded(key), coded(value));
+            return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value));
         }
 
-        private static String coded(Object text) {
+        private static String base64(Object text) {
             return Base64.getEncoder().encodeToString(text.toString().getBytes(StandardCharsets.UTF_8));
         }
 

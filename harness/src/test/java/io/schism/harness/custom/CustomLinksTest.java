@@ -18,7 +18,7 @@ class CustomLinksTest {
     @Test
     void retriesOnlyTheLinkThatFailedToHeal() {
         FlakyNetwork cluster = new FlakyNetwork(1);
-        var partition = new CustomLinks(cluster).impose(new Drop(), List.of(FIRST, SECOND));
+        var partition = new CustomLinks(cluster).impair(new Drop(), List.of(FIRST, SECOND));
 
         assertThatThrownBy(partition::close).isInstanceOf(FaultException.class);
         assertThat(cluster.cut).containsExactly("n1>n2");
@@ -26,7 +26,7 @@ class CustomLinksTest {
         partition.close();
 
         assertThat(cluster.cut).isEmpty();
-        assertThat(cluster.mends).hasValue(3);
+        assertThat(cluster.healCalls).hasValue(3);
     }
 
     @Test
@@ -56,26 +56,26 @@ class CustomLinksTest {
             }
         };
 
-        new CustomLinks(cluster).impose(new Drop(), List.of(FIRST)).close();
+        new CustomLinks(cluster).impair(new Drop(), List.of(FIRST)).close();
 
         assertThat(healed).containsExactly("n1>n2");
-        assertThat(CustomFaults.possible(cluster)).contains("partition");
+        assertThat(CustomFaults.supported(cluster)).contains("partition");
     }
 
     @Test
     void keepsFailingWhileALinkStaysCut() {
-        var partition = new CustomLinks(new FlakyNetwork(Integer.MAX_VALUE)).impose(new Drop(), List.of(FIRST));
+        var partition = new CustomLinks(new FlakyNetwork(Integer.MAX_VALUE)).impair(new Drop(), List.of(FIRST));
 
         assertThatThrownBy(partition::close).hasMessageContaining("busy");
         assertThatThrownBy(partition::close).hasMessageContaining("busy");
     }
 
     @Test
-    void aRetryLeavesTheLinksOfAnOverlappingPartitionCut() {
+    void keepsOverlappingPartitionWhenHealIsRetried() {
         FlakyNetwork cluster = new FlakyNetwork(1);
         CustomLinks links = new CustomLinks(cluster);
-        var both = links.impose(new Drop(), List.of(SECOND, FIRST));
-        var overlapping = links.impose(new Drop(), List.of(SECOND));
+        var both = links.impair(new Drop(), List.of(SECOND, FIRST));
+        var overlapping = links.impair(new Drop(), List.of(SECOND));
 
         assertThatThrownBy(both::close).isInstanceOf(FaultException.class);
         both.close();

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A correct in-memory register on three nodes whose first calls of {@link #heal} throw. */
 final class FlakyNetwork implements Cluster {
     final Set<String> cut = ConcurrentHashMap.newKeySet();
-    final AtomicInteger mends = new AtomicInteger();
+    final AtomicInteger healCalls = new AtomicInteger();
     private final Map<Object, Object> values = new ConcurrentHashMap<>();
     private final AtomicLong lost = new AtomicLong();
     private final int failures;
@@ -34,7 +34,7 @@ final class FlakyNetwork implements Cluster {
 
     @Override
     public void heal(String from, String to) throws IOException {
-        if (mends.incrementAndGet() <= failures) {
+        if (healCalls.incrementAndGet() <= failures) {
             throw new IOException("busy");
         }
         cut.remove(from + ">" + to);

@@ -20,7 +20,7 @@ class IgnoredOptionsTest {
         "--keep-data, would ignore --keep-data",
         "--binary ./other, would ignore ./other"
     })
-    void refusesWhatAClusterWouldIgnore(String arguments, String message) {
+    void rejectsOptionsThatClusterWouldIgnore(String arguments, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> prepare(new FlakyNetwork(0), arguments))
                 .withMessageContaining(message);
@@ -34,7 +34,7 @@ class IgnoredOptionsTest {
     }
 
     @Test
-    void refusesFaultMethodsThatAreNeverCalled() {
+    void rejectsFaultMethodsThatAreNeverCalled() {
         Processes overriding = new Processes() {
             @Override
             public void kill(String node) {}

@@ -23,35 +23,34 @@ class LoggedRolesTest {
     private static final Node N1 = new Node("n1");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path log;
     private final LoggedRoles roles = new LoggedRoles(Map.of("leader", "leads in term (?<term>\\d+)"));
-    private final ProcessControl processes =
-            answering(ProcessControl.class, (proxy, method, arguments) -> State.RUNNING);
+    private final ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> State.RUNNING);
     private final Environment environment =
-            answering(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
+            stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
                 case "processes" -> processes;
                 case "liveLog" -> Optional.of(log);
                 default -> throw new UnsupportedOperationException(method.getName());
             });
 
     @BeforeEach
-    void leads() throws IOException {
-        log = Files.writeString(folder.resolve("output.log"), "leads in term 1\n");
+    void electLeader() throws IOException {
+        log = Files.writeString(directory.resolve("output.log"), "leads in term 1\n");
         assertThat(roles.leader(environment, List.of(N1))).contains(N1);
     }
 
     @Test
-    void aLeaderThatWasKilledLeadsOnlyWhenElectedAgain() throws IOException {
-        roles.starts(N1);
+    void forgetsRestartedLeaderUntilReelected() throws IOException {
+        roles.onStart(N1);
         assertThat(roles.leader(environment, List.of(N1))).isEmpty();
 
         Files.writeString(log, "leads in term 1\n", StandardOpenOption.APPEND);
         assertThat(roles.leader(environment, List.of(N1))).contains(N1);
     }
 
-    private static <T> T answering(Class<T> type, InvocationHandler answers) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+    private static <T> T stub(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -36,17 +36,17 @@ class OwnSystemsTest {
     }
 
     @Test
-    void aClusterIsNamedAfterItsClass() {
-        assertThat(OwnSystems.in(OwnClasses.of(classes.toString())))
+    void namesClusterAfterItsClass() {
+        assertThat(OwnSystems.systemsIn(PluginClassLoader.of(classes.toString())))
                 .extracting(SystemType::name)
                 .containsExactly("my-store");
     }
 
     @Test
-    void saysWhichLibraryIsMissing() throws IOException {
+    void reportsMissingLibraryClass() throws IOException {
         Files.delete(classes.resolve("Library.class"));
 
-        assertThatThrownBy(() -> OwnSystems.in(OwnClasses.of(classes.toString())))
+        assertThatThrownBy(() -> OwnSystems.systemsIn(PluginClassLoader.of(classes.toString())))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("MyStore cannot be loaded", "Library", "copy-dependencies");
     }

@@ -3,8 +3,8 @@ package io.schism.harness.custom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
@@ -27,47 +27,48 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ProcessOperatorTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The client socket that all nodes share. */
-    private ServerSocket listening;
+    private ServerSocket serverSocket;
 
-    private List<Site> sites;
+    private List<NodeConfig> sites;
     private Environment environment;
 
     @BeforeEach
     void open() throws IOException {
-        listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        serverSocket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         sites = IntStream.rangeClosed(1, 4).mapToObj(this::site).toList();
     }
 
     @AfterEach
     void close() throws IOException {
-        listening.close();
+        serverSocket.close();
     }
 
-    private Site site(int number) {
-        Site.PeerPort port = new Site.PeerPort(100 + number, 200 + number);
+    private NodeConfig site(int number) {
+        NodeConfig.PeerPort port = new NodeConfig.PeerPort(100 + number, 200 + number);
         Node node = new Node("n" + number);
-        int clients = listening.getLocalPort();
-        return new Site(node, "127.0.0.1", 1, clients, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of(port));
+        int clients = serverSocket.getLocalPort();
+        return new NodeConfig(
+                node, "127.0.0.1", 1, clients, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of(port));
     }
 
     /** Creates a system with three running nodes and a fourth that can be added. */
-    private ProcessSystem running(ProcessCluster cluster) {
+    private ProcessSystem createSystem(ProcessCluster cluster) {
         ProcessSystem system = new ProcessSystem("mine", cluster);
-        ProcessControl processes = answering(ProcessControl.class, (proxy, method, arguments) -> {
+        ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> {
             if (method.getName().equals("start")) {
                 system.launch(sites.get(3), sites);
                 return null;
             }
             return method.getName().equals("state") ? State.RUNNING : null;
         });
-        Provisioning provisioning = answering(
+        Provisioning provisioning = stub(
                 Provisioning.class,
                 (proxy, method, arguments) -> method.getName().equals("addNode") ? sites.get(3) : Optional.empty());
-        environment = answering(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
-            case "nodes" -> sites.subList(0, 3).stream().map(Site::node).toList();
+        environment = stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "nodes" -> sites.subList(0, 3).stream().map(NodeConfig::node).toList();
             case "sites" -> sites.subList(0, 3);
             case "processes" -> processes;
             case "provisioning" -> Optional.of(provisioning);
@@ -79,52 +80,53 @@ class ProcessOperatorTest {
     }
 
     @Test
-    void asksTheLeaderToReplaceAMemberInOneStep() {
+    void replacesMemberInOneStepThroughLeader() {
         Complete cluster = new Complete();
-        MembershipControl membership = running(cluster).membership(environment).orElseThrow();
-        assertThat(membership.replaceRefusal()).isEmpty();
+        MembershipControl membership =
+                createSystem(cluster).membership(environment).orElseThrow();
+        assertThat(membership.replaceUnsupportedReason()).isEmpty();
 
         assertThat(membership.replace(new Node("n1"))).isEqualTo(new Node("n4"));
 
-        assertThat(cluster.asked).containsExactly("n4 joins", "n2: members 127.0.0.1:202,127.0.0.1:203,127.0.0.1:204");
+        assertThat(cluster.calls).containsExactly("n4 joins", "n2: members 127.0.0.1:202,127.0.0.1:203,127.0.0.1:204");
         assertThat(membership.members()).extracting(Node::name).containsExactly("n2", "n3", "n4");
     }
 
     @Test
-    void saysWhichMethodsAFaultNeeds() {
-        ProcessSystem system = running(new Plain());
+    void namesMethodsThatFaultRequires() {
+        ProcessSystem system = createSystem(new Plain());
 
-        assertThat(system.membership(environment).orElseThrow().refusal())
+        assertThat(system.membership(environment).orElseThrow().unsupportedReason())
                 .contains("requires Plain to implement members(), changeMembers() and roles(); see ProcessCluster");
-        assertThat(system.admin(environment).orElseThrow().refusal(Action.SNAPSHOT))
+        assertThat(system.admin(environment).orElseThrow().unsupportedReason(Action.SNAPSHOT))
                 .contains("requires Plain to implement takeSnapshot(); see ProcessCluster");
-        assertThat(system.abilities()).doesNotContain(Replica.class);
+        assertThat(system.capabilities()).doesNotContain(Replica.class);
     }
 
     @Test
-    void showsHowFarACopyIs() {
-        ProcessSystem system = running(new Complete());
-        assertThat(system.abilities()).contains(Replica.class);
+    void reportsReplicaIndexAndHash() {
+        ProcessSystem system = createSystem(new Complete());
+        assertThat(system.capabilities()).contains(Replica.class);
 
-        Replica replica = system.look(environment, new Node("n1"), SOON)
-                .ability(Replica.class)
+        Replica replica = system.inspect(environment, new Node("n1"), TIMEOUT)
+                .capability(Replica.class)
                 .orElseThrow();
 
-        assertThat(replica.standing().position()).isEqualTo(7);
+        assertThat(replica.status().revision()).isEqualTo(7);
         assertThat(replica.digest(7)).contains(new Replica.Digest(7, 0, -1));
         assertThat(replica.digest(6)).isEmpty();
     }
 
-    private static <T> T answering(Class<T> type, InvocationHandler answers) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+    private static <T> T stub(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private static class Plain extends ProcessCluster {
-        final List<String> asked = new ArrayList<>();
+        final List<String> calls = new ArrayList<>();
 
         @Override
         protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-            asked.add(node.name() + (node.joins() ? " joins" : " bootstraps"));
+            calls.add(node.name() + (node.joins() ? " joins" : " bootstraps"));
             return List.of("true");
         }
 
@@ -148,9 +150,9 @@ class ProcessOperatorTest {
         }
 
         @Override
-        public void changeMembers(String leader, List<ProcessNode> wanted) {
-            members = wanted.stream().map(ProcessNode::reachedAt).toList();
-            asked.add(leader + ": members " + String.join(",", members));
+        public void changeMembers(String leader, List<ProcessNode> newMembers) {
+            members = newMembers.stream().map(ProcessNode::reachedAt).toList();
+            calls.add(leader + ": members " + String.join(",", members));
         }
 
         @Override

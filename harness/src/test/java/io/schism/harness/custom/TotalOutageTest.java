@@ -45,7 +45,7 @@ class TotalOutageTest {
     }
 
     @Test
-    void aFailedRestartStandsInForTheLog() {
+    void reportsRestartErrorAsLogTail() {
         Cluster cluster = new Cluster() {
             @Override
             public void start() {}

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * Three in-process nodes. Writes go to n1, which replicates them with a delay, so reads from n2 and n3 can be stale.
  */
 final class ToyStore implements Cluster {
-    private static final long COPYING_MS = 30;
+    private static final long REPLICATION_DELAY_MS = 30;
 
-    private final boolean readsAnywhere;
+    private final boolean localReads;
     private final Map<String, Map<String, Long>> nodes = new ConcurrentHashMap<>();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService copier = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService replicator = Executors.newSingleThreadScheduledExecutor();
 
-    ToyStore(boolean readsAnywhere) {
-        this.readsAnywhere = readsAnywhere;
+    ToyStore(boolean localReads) {
+        this.localReads = localReads;
     }
 
     @Override
@@ -36,7 +36,7 @@ final class ToyStore implements Cluster {
 
     @Override
     public void stop() {
-        copier.shutdownNow();
+        replicator.shutdownNow();
     }
 
     @Override
@@ -57,32 +57,32 @@ final class ToyStore implements Cluster {
     @Override
     public ClusterClient client() {
         return new ClusterClient() {
-            private String home = "";
+            private String connectedNode = "";
 
             @Override
             public void open(String node) {
-                home = node;
+                connectedNode = node;
             }
 
             @Override
             public @Nullable Object invoke(String operation, List<Object> arguments) throws NotAppliedException {
-                String node = readsAnywhere && operation.equals("read") ? home : "n1";
-                if (down.contains(home) || down.contains(node)) {
+                String node = localReads && operation.equals("read") ? connectedNode : "n1";
+                if (down.contains(connectedNode) || down.contains(node)) {
                     throw new NotAppliedException(node + " is down");
                 }
-                return on(node, operation, (String) arguments.get(0), arguments);
+                return apply(node, operation, (String) arguments.get(0), arguments);
             }
         };
     }
 
-    private @Nullable Object on(String node, String operation, String key, List<Object> arguments) {
+    private @Nullable Object apply(String node, String operation, String key, List<Object> arguments) {
         Map<String, Long> values = nodes.get(node);
         return switch (operation) {
             case "read" -> values.get(key);
             case "write" -> {
                 synchronized (this) {
                     values.put(key, (Long) arguments.get(1));
-                    copy(key, (Long) arguments.get(1));
+                    replicate(key, (Long) arguments.get(1));
                 }
                 yield null;
             }
@@ -90,7 +90,7 @@ final class ToyStore implements Cluster {
                 synchronized (this) {
                     boolean replaced = values.replace(key, (Long) arguments.get(1), (Long) arguments.get(2));
                     if (replaced) {
-                        copy(key, (Long) arguments.get(2));
+                        replicate(key, (Long) arguments.get(2));
                     }
                     yield replaced;
                 }
@@ -99,10 +99,10 @@ final class ToyStore implements Cluster {
         };
     }
 
-    private void copy(String key, Long value) {
-        copier.schedule(
+    private void replicate(String key, Long value) {
+        replicator.schedule(
                 () -> List.of("n2", "n3").forEach(node -> nodes.get(node).put(key, value)),
-                COPYING_MS,
+                REPLICATION_DELAY_MS,
                 TimeUnit.MILLISECONDS);
     }
 }

@@ -7,9 +7,9 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.harness.lessons.Experiment.OnServers;
+import io.schism.harness.lessons.Experiment.ClusterRun;
 import io.schism.harness.lessons.Experiment.Outcome;
-import io.schism.harness.lessons.Experiment.Sign;
+import io.schism.harness.lessons.Experiment.RequiredEvent;
 import io.schism.harness.run.RunOutcome;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
@@ -34,41 +34,41 @@ class InspectionTest {
 
     @ParameterizedTest
     @EnumSource(names = "FAULTS", mode = EnumSource.Mode.EXCLUDE)
-    void aValidRunInWhichNothingCouldGoWrongCountsForNothing(Sign sign) {
+    void validRunIsInconclusiveWithoutRequiredEvent(RequiredEvent requiredEvent) {
         call(0, "write", 1, 1, Operation.Type.OK);
 
-        assertThat(inspect(sign, CheckResult.valid("linearizable", "fine"), true)
+        assertThat(inspect(requiredEvent, CheckResult.valid("linearizable", "fine"), true)
                         .outcome())
-                .isEqualTo(Outcome.NOTHING);
+                .isEqualTo(Outcome.INCONCLUSIVE);
     }
 
     @Test
-    void aFaultWithoutProofCountsForNothing() {
-        assertThat(inspect(Sign.NEW_LEADER, CheckResult.valid("linearizable", "fine"), false, ELECTED)
+    void runIsInconclusiveWhenFaultIsUnverified() {
+        assertThat(inspect(RequiredEvent.NEW_LEADER, CheckResult.valid("linearizable", "fine"), false, ELECTED)
                         .outcome())
-                .isEqualTo(Outcome.NOTHING);
+                .isEqualTo(Outcome.INCONCLUSIVE);
     }
 
     @Test
-    void aValidRunWithItsSignIsValid() {
-        assertThat(inspect(Sign.NEW_LEADER, CheckResult.valid("linearizable", "fine"), true, ELECTED)
+    void validRunIsValidWithRequiredEvent() {
+        assertThat(inspect(RequiredEvent.NEW_LEADER, CheckResult.valid("linearizable", "fine"), true, ELECTED)
                         .outcome())
                 .isEqualTo(Outcome.VALID);
     }
 
     @Test
-    void aChangeThatAServerHadForgottenIsAGap() {
+    void compactedErrorCountsAsGap() {
         operations.add(new Operation(0, SECOND, 0, Operation.Type.INVOKE, "refresh", null, null, null));
         operations.add(new Operation(
                 1, 2 * SECOND, 0, Operation.Type.FAIL, "refresh", null, null, "compacted: index 7 is gone"));
 
-        assertThat(inspect(Sign.GAP, CheckResult.valid("set-full", "fine"), true)
+        assertThat(inspect(RequiredEvent.COMPACTION, CheckResult.valid("set-full", "fine"), true)
                         .outcome())
                 .isEqualTo(Outcome.VALID);
     }
 
     @Test
-    void tellsAStaleReadByTheVersionsThatClientsSaw() {
+    void describesStaleReadByObservedVersions() {
         call(1, "write", 5, 8, Operation.Type.OK);
         call(0, "read", 6, 7, Operation.Type.OK);
         CheckResult stale = CheckResult.invalid(
@@ -77,10 +77,10 @@ class InspectionTest {
                 Map.of(),
                 List.of(new Evidence("nonlinearizable", "stale", "stale", operations, Map.of(), null)));
 
-        LessonResult seen = inspect(Sign.NEW_LEADER, stale, true, ELECTED);
+        LessonResult lessonResult = inspect(RequiredEvent.NEW_LEADER, stale, true, ELECTED);
 
-        assertThat(seen.outcome()).isEqualTo(Outcome.INVALID);
-        assertThat(seen.story().stream().map(Phrases.in("en")::say))
+        assertThat(lessonResult.outcome()).isEqualTo(Outcome.INVALID);
+        assertThat(lessonResult.timeline().stream().map(Phrases.in("en")::format))
                 .containsExactly(
                         "  3.0 s  n1 is partitioned from the other servers.",
                         "  4.0 s  n2 is elected leader.",
@@ -90,14 +90,15 @@ class InspectionTest {
 
     /** Records a call that takes 100 ms and returns the given version. */
     private void call(int process, String f, int second, long version, Operation.Type outcome) {
-        long begun = second * SECOND;
+        long invokedAt = second * SECOND;
         operations.add(new Operation(
-                operations.size(), begun, process, Operation.Type.INVOKE, f, 9L, Arrays.asList(null, 3L), null));
+                operations.size(), invokedAt, process, Operation.Type.INVOKE, f, 9L, Arrays.asList(null, 3L), null));
         operations.add(new Operation(
-                operations.size(), begun + SECOND / 10, process, outcome, f, 9L, Arrays.asList(version, 3L), null));
+                operations.size(), invokedAt + SECOND / 10, process, outcome, f, 9L, Arrays.asList(version, 3L), null));
     }
 
-    private LessonResult inspect(Sign sign, CheckResult result, boolean proven, RoleChange... roles) {
+    private LessonResult inspect(
+            RequiredEvent requiredEvent, CheckResult result, boolean verified, RoleChange... roles) {
         RunInfo info = new RunInfo(
                 "versioned-register",
                 "ratis",
@@ -110,7 +111,7 @@ class InspectionTest {
                 List.of(),
                 Map.of(),
                 Map.of());
-        FaultWindow cut = new FaultWindow(
+        FaultWindow partition = new FaultWindow(
                 1,
                 "partition",
                 "leader",
@@ -119,14 +120,16 @@ class InspectionTest {
                 3 * SECOND,
                 3 * SECOND,
                 8 * SECOND,
-                proven,
+                verified,
                 "",
                 "",
                 1.0,
                 List.of(),
                 List.of());
-        RunRecord record = new RunRecord(info, History.of(operations), List.of(cut), result, List.of(), List.of(roles));
+        RunRecord record =
+                new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
         Outcome expected = result.verdict() == Verdict.VALID ? Outcome.VALID : Outcome.INVALID;
-        return Inspection.of(new OnServers("", sign, expected), new RunOutcome(Path.of("run"), result, record));
+        return Inspection.of(
+                new ClusterRun("", requiredEvent, expected), new RunOutcome(Path.of("run"), result, record));
     }
 }

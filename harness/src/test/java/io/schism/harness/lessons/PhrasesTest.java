@@ -22,13 +22,13 @@ class PhrasesTest {
 
     static Stream<Arguments> lessons() {
         return Phrases.LANGUAGES.stream()
-                .flatMap(language -> LessonBook.all().stream()
+                .flatMap(language -> LessonCatalog.all().stream()
                         .map(lesson -> Arguments.of(language, Named.of("lesson " + lesson.number(), lesson))));
     }
 
     @ParameterizedTest
     @MethodSource("lessons")
-    void saysTheSameAsInEnglish(String language, Lesson lesson) {
+    void hasSameKeysAndPlaceholdersAsEnglish(String language, Lesson lesson) {
         Phrases english = Phrases.in("en").of(lesson);
         Phrases other = Phrases.in(language).of(lesson);
 
@@ -41,46 +41,46 @@ class PhrasesTest {
     private static Set<String> arguments(Phrases phrases, String key) {
         return new TreeSet<>(ARGUMENT.matcher(phrases.raw(key))
                 .results()
-                .map(found -> found.group())
+                .map(match -> match.group())
                 .toList());
     }
 
     /** Picks every wrong remedy before the right one, so that the playthrough uses all texts of the lesson. */
     @ParameterizedTest
     @MethodSource("lessons")
-    void hasAllThatALessonNeedsAndNothingElse(String language, Lesson lesson) {
+    void hasNoMissingOrUnusedTexts(String language, Lesson lesson) {
         StringBuilder answers = new StringBuilder();
-        Set<String> needed = new TreeSet<>(Set.of("title", "introduction", "summary"));
+        Set<String> requiredKeys = new TreeSet<>(Set.of("title", "introduction", "summary"));
         for (Scene scene : lesson.scenes()) {
-            needed.add(scene.name() + ".question");
+            requiredKeys.add(scene.name() + ".question");
             if (scene instanceof Remedy remedy) {
                 for (char letter = 'a'; letter < 'a' + remedy.changes().size(); letter++) {
-                    needed.add(scene.name() + "." + letter);
-                    needed.add(scene.name() + "." + letter + ".why");
-                    answers.append(letter == remedy.right() ? "" : letter);
+                    requiredKeys.add(scene.name() + "." + letter);
+                    requiredKeys.add(scene.name() + "." + letter + ".why");
+                    answers.append(letter == remedy.correctChoice() ? "" : letter);
                 }
             } else {
-                needed.add(scene.name() + ".why");
+                requiredKeys.add(scene.name() + ".why");
             }
-            answers.append(scene.right());
+            answers.append(scene.correctChoice());
         }
-        List<String> read = new ArrayList<>();
+        List<String> output = new ArrayList<>();
 
-        Play.Result result = new Play(
+        Playthrough.Result result = new Playthrough(
                         lesson,
                         Phrases.in(language),
-                        new Scripted(answers.toString(), read),
+                        new ScriptedLearner(answers.toString(), output),
                         (experiment, attempt) -> LessonResult.of(experiment.expected(), List.of()),
                         order -> order)
                 .play();
 
-        assertThat(result.shown()).isTrue();
-        assertThat(read).noneMatch(ARGUMENT.asPredicate());
-        Set<String> own = new TreeSet<>(Phrases.in(language).of(lesson).keys());
-        own.removeAll(Phrases.in(language).keys());
+        assertThat(result.reproduced()).isTrue();
+        assertThat(output).noneMatch(ARGUMENT.asPredicate());
+        Set<String> lessonKeys = new TreeSet<>(Phrases.in(language).of(lesson).keys());
+        lessonKeys.removeAll(Phrases.in(language).keys());
         lesson.scenes().stream()
                 .filter(Prediction.class::isInstance)
-                .forEach(scene -> own.removeIf(key -> key.matches(Pattern.quote(scene.name()) + "\\.[a-d]")));
-        assertThat(own).isEqualTo(needed);
+                .forEach(scene -> lessonKeys.removeIf(key -> key.matches(Pattern.quote(scene.name()) + "\\.[a-d]")));
+        assertThat(lessonKeys).isEqualTo(requiredKeys);
     }
 }

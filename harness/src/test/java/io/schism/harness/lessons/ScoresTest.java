@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ScoresTest {
-    private static final Lesson LESSON = LessonBook.all().get(0);
+    private static final Lesson LESSON = LessonCatalog.all().get(0);
 
     @TempDir
     Path home;
@@ -25,7 +25,7 @@ class ScoresTest {
     }
 
     @Test
-    void prefersTheFolderThatTheUserNamesForStates() {
+    void prefersXdgStateHome() {
         Scores.of(Map.of("XDG_STATE_HOME", home.resolve("state").toString()), home)
                 .add(LESSON, 1);
 
@@ -34,7 +34,7 @@ class ScoresTest {
     }
 
     @Test
-    void leavesNothingWhenItForgets() {
+    void resetLeavesNoFiles() {
         Scores scores = Scores.of(Map.of(), home);
         scores.add(LESSON, 2);
 
@@ -45,7 +45,7 @@ class ScoresTest {
     }
 
     @Test
-    void beginsAnewWhenTheFileIsDamaged() throws IOException {
+    void treatsCorruptFileAsEmpty() throws IOException {
         Files.writeString(Files.createDirectories(home.resolve(".schism")).resolve("learn.json"), "{\"3\":");
 
         assertThat(Scores.of(Map.of(), home).of(LESSON)).isEmpty();

@@ -1,11 +1,11 @@
 package io.schism.harness.reference;
 
-import io.schism.harness.bugs.BugLedger;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
+import io.schism.harness.bugs.KnownBugs;
 import java.util.stream.Collectors;
 
-/** Generates {@code bugs.md} from the {@link BugLedger}. */
+/** Generates {@code bugs.md} from the {@link KnownBugs}. */
 final class BugPage {
     private BugPage() {}
 
@@ -23,17 +23,17 @@ final class BugPage {
                 | bug | software | reproduced in | probability |
                 | --- | --- | --- | --- |
                 """);
-        for (KnownBug bug : BugLedger.all()) {
+        for (KnownBug bug : KnownBugs.all()) {
             page.append("| [%s](#%s) | %s | %d of %d runs | %s |\n"
                     .formatted(
                             bug.name(),
                             bug.name(),
                             bug.software(),
-                            bug.measured().convictions(),
+                            bug.measured().reproductions(),
                             bug.measured().runs(),
                             bug.measured().bounds()));
         }
-        BugLedger.all().forEach(bug -> page.append(section(bug)));
+        KnownBugs.all().forEach(bug -> page.append(section(bug)));
         page.append("""
 
                 ## etcd-first-event-lacks-previous-value
@@ -67,13 +67,13 @@ final class BugPage {
                 """.formatted(
                 bug.name(),
                 bug.software(),
-                bug.promise(),
+                bug.guarantee(),
                 bug.explanation(),
                 bug.fault(),
                 bug.upstream().isEmpty()
                         ? "no"
                         : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ")),
-                bug.needs(),
+                bug.requirements(),
                 bug.expected() == Expected.SUSPECTED ? "\n- Suspected only: no run has reproduced this bug." : "",
                 bug.command(bug.reproduction()),
                 bug.command(bug.control()));

@@ -1,6 +1,6 @@
 package io.schism.harness.reference;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.MeasuredElections;
 import io.schism.harness.simulation.NetworkSplit;
@@ -13,7 +13,7 @@ import java.util.function.IntFunction;
 
 /** Generates {@code elections.md}: the accuracy of the election simulator, and its results for partitions. */
 final class ElectionPage {
-    private static final String BEGINNING = """
+    private static final String INTRODUCTION = """
             # Simulated elections
 
             This page compares `./schism simulate` with measured elections and lists its results for partitions. See also [how to use it](../how-to/simulate-elections.md).
@@ -54,36 +54,36 @@ final class ElectionPage {
     private ElectionPage() {}
 
     static String text() {
-        StringBuilder page = new StringBuilder(BEGINNING);
+        StringBuilder page = new StringBuilder(INTRODUCTION);
         curves(page, "election timeout", PublishedElections.lan());
         page.append(WAN);
         curves(page, "servers", PublishedElections.wan());
         page.append(ETCD);
         etcd(page);
-        page.append(PARTITIONS.replace("WATCHED", String.valueOf(NetworkSplit.WATCHED)));
+        page.append(PARTITIONS.replace("WATCHED", String.valueOf(NetworkSplit.OBSERVED_TIMEOUTS)));
         for (int nodes : new int[] {3, 5, 7}) {
             partitions(page, nodes);
         }
         return page.toString();
     }
 
-    private static void curves(StringBuilder page, String head, List<PublishedElections> curves) {
-        List<Integer> shown = List.of(10, 50, 80, 90, 95, 99);
-        row(page, head, shown, percentile -> "p" + percentile);
-        row(page, "---", shown, percentile -> "---");
+    private static void curves(StringBuilder page, String rowHeader, List<PublishedElections> curves) {
+        List<Integer> percentiles = List.of(10, 50, 80, 90, 95, 99);
+        row(page, rowHeader, percentiles, percentile -> "p" + percentile);
+        row(page, "---", percentiles, percentile -> "---");
         for (PublishedElections curve : curves) {
             row(
                     page,
                     curve.name(),
-                    shown,
+                    percentiles,
                     percentile -> millis(curve.simulated().percentile(percentile))
                             + " / "
                             + curve.published().get(PublishedElections.PERCENTILES.indexOf(percentile)));
         }
     }
 
-    private static void row(StringBuilder page, String head, List<Integer> values, IntFunction<String> cell) {
-        page.append("| ").append(head);
+    private static void row(StringBuilder page, String rowHeader, List<Integer> values, IntFunction<String> cell) {
+        page.append("| ").append(rowHeader);
         values.forEach(value -> page.append(" | ").append(cell.apply(value)));
         page.append(" |\n");
     }
@@ -94,7 +94,7 @@ final class ElectionPage {
                         + " prediction interval of p90 |\n| --- | --- | --- | --- | --- | --- |\n");
         for (MeasuredElections measured : MeasuredElections.all()) {
             Times simulated = measured.simulated();
-            List<Duration> scatter = measured.scatter();
+            List<Duration> predictionInterval = measured.p90Interval();
             page.append(String.format(
                     Locale.ROOT,
                     "| %d | %d / %d | %d | %s / %d | %s / %d | %s to %s |%n",
@@ -106,8 +106,8 @@ final class ElectionPage {
                     measured.median(),
                     millis(simulated.percentile(90)),
                     measured.p90(),
-                    millis(scatter.get(0)),
-                    millis(scatter.get(1))));
+                    millis(predictionInterval.get(0)),
+                    millis(predictionInterval.get(1))));
         }
     }
 
@@ -126,12 +126,12 @@ final class ElectionPage {
         page.append("| partition | etcd | Apache Ratis | Basic Raft |\n| --- | --- | --- | --- |\n");
         for (NetworkSplit partition : NetworkSplit.of(nodes)) {
             page.append("| ").append(partition.name());
-            models.forEach(model -> page.append(" | ").append(words(partition.simulate(model, 1))));
+            models.forEach(model -> page.append(" | ").append(describe(partition.simulate(model, 1))));
             page.append(" |\n");
         }
     }
 
-    private static String words(NetworkSplit.Outcome outcome) {
+    private static String describe(NetworkSplit.Outcome outcome) {
         if (outcome.served() == 0) {
             return "**unavailable**";
         }
@@ -140,8 +140,8 @@ final class ElectionPage {
         }
         if (outcome.servedAtEnd()) {
             return String.format(Locale.ROOT, "failover after %.1f timeouts", outcome.pause())
-                    + (outcome.elections() > 1 ? ", " + Amounts.count(outcome.elections(), "election") : "");
+                    + (outcome.elections() > 1 ? ", " + Formats.count(outcome.elections(), "election") : "");
         }
-        return "**intermittent**, " + Amounts.count(outcome.elections(), "election");
+        return "**intermittent**, " + Formats.count(outcome.elections(), "election");
     }
 }

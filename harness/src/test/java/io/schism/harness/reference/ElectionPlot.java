@@ -13,10 +13,10 @@ public final class ElectionPlot {
     private static final int RIGHT = 640;
     private static final int TOP = 20;
     private static final int BOTTOM = 330;
-    private static final double LEAST = 15;
-    private static final double MOST = 7000;
+    private static final double MIN_MILLIS = 15;
+    private static final double MAX_MILLIS = 7000;
     /** A colorblind-safe palette for light and dark backgrounds. */
-    private static final List<String> COLOURS =
+    private static final List<String> COLORS =
             List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#b08800", "#56b4e9", "#7f7f7f", "#8c564b", "#9467bd");
 
     private ElectionPlot() {}
@@ -33,15 +33,15 @@ public final class ElectionPlot {
         List<PublishedElections> curves = PublishedElections.lan();
         for (int i = 0; i < curves.size(); i++) {
             PublishedElections curve = curves.get(i);
-            String colour = COLOURS.get(i);
+            String color = COLORS.get(i);
             line(
                     svg,
-                    colour,
+                    color,
                     "",
                     percentile -> curve.simulated().percentile(percentile).toNanos() / 1e6);
             line(
                     svg,
-                    colour,
+                    color,
                     " stroke-dasharray=\"3 3\"",
                     percentile -> curve.published().get(PublishedElections.PERCENTILES.indexOf(percentile)));
             svg.append(String.format(
@@ -49,7 +49,7 @@ public final class ElectionPlot {
                     "<text x=\"%d\" y=\"%d\" fill=\"%s\">%s</text>\n",
                     RIGHT + 15,
                     TOP + 15 + 18 * i,
-                    colour,
+                    color,
                     curve.name()));
         }
         return svg.append("</svg>\n").toString();
@@ -88,13 +88,13 @@ public final class ElectionPlot {
                 HEIGHT - 8));
     }
 
-    private static void line(StringBuilder svg, String colour, String dashes, IntToDoubleFunction millis) {
+    private static void line(StringBuilder svg, String color, String dashes, IntToDoubleFunction millis) {
         StringBuilder points = new StringBuilder();
         for (int percentile : PublishedElections.PERCENTILES) {
             points.append(String.format(Locale.ROOT, "%.1f,%.1f ", x(millis.applyAsDouble(percentile)), y(percentile)));
         }
         svg.append("<polyline fill=\"none\" stroke=\"")
-                .append(colour)
+                .append(color)
                 .append("\" stroke-width=\"1.6\"")
                 .append(dashes)
                 .append(" points=\"")
@@ -103,7 +103,7 @@ public final class ElectionPlot {
     }
 
     private static double x(double millis) {
-        return LEFT + (RIGHT - LEFT) * StrictMath.log(millis / LEAST) / StrictMath.log(MOST / LEAST);
+        return LEFT + (RIGHT - LEFT) * StrictMath.log(millis / MIN_MILLIS) / StrictMath.log(MAX_MILLIS / MIN_MILLIS);
     }
 
     private static double y(double percent) {

@@ -4,9 +4,9 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Generates {@code faults.md}: how faults are selected and planned, followed by the description of each family. */
 final class FaultPage {
-    private static final String CHOOSING = """
+    private static final String INTRODUCTION = """
             # Faults
 
             Schism verifies that each injected fault took effect. If it cannot, the run is *unknown* at best.
@@ -83,23 +83,23 @@ final class FaultPage {
     private FaultPage() {}
 
     static String text() {
-        StringBuilder page = new StringBuilder(CHOOSING);
-        profiles(page);
+        StringBuilder page = new StringBuilder(INTRODUCTION);
+        appendIntensities(page);
         targets(page);
-        Parameter<Boolean> always = PlannedFault.KEEP_QUORUM;
-        page.append(PLANS.replace("KEEP_QUORUM", code(always.name()) + ": `true` to " + always.meaning()));
+        Parameter<Boolean> keepQuorum = PlannedFault.KEEP_QUORUM;
+        page.append(PLANS.replace("KEEP_QUORUM", code(keepQuorum.name()) + ": `true` to " + keepQuorum.description()));
         FaultCatalog.standard().families().forEach(family -> family(page, family));
         return page.toString();
     }
 
-    private static void profiles(StringBuilder page) {
+    private static void appendIntensities(StringBuilder page) {
         page.append("\n## Intensities\n\n");
         row(page, "`--intensity`", "mean interval", "fault duration", "faults overlap", "keeps a quorum");
         row(page, "---", "---", "---", "---", "---");
-        for (Profile profile : Profile.values()) {
+        for (Intensity profile : Intensity.values()) {
             row(
                     page,
-                    code(profile.word()) + (profile == Profile.NIGHTLY ? " (default)" : ""),
+                    code(profile.id()) + (profile == Intensity.MEDIUM ? " (default)" : ""),
                     profile.interval().toSeconds() + " s",
                     profile.shortestHold().toSeconds() + " to "
                             + profile.longestHold().toSeconds() + " s",
@@ -118,9 +118,9 @@ final class FaultPage {
         for (Target target : Target.values()) {
             row(
                     page,
-                    code(target.word()),
-                    target.meaning(),
-                    code(target.profile().word()));
+                    code(target.id()),
+                    target.description(),
+                    code(target.intensity().id()));
         }
     }
 
@@ -137,24 +137,24 @@ final class FaultPage {
                 .toList();
         if (!byTarget.isEmpty()) {
             FaultVariant any = byTarget.get(0);
-            boolean alike =
-                    byTarget.stream().map(FaultVariant::profile).distinct().count() == 1;
+            boolean sameIntensity =
+                    byTarget.stream().map(FaultVariant::intensity).distinct().count() == 1;
             row(
                     page,
                     byTarget.stream().map(variant -> code(suffix(variant))).collect(Collectors.joining(" ")),
-                    any.summary().replace(any.target().orElseThrow().meaning(), "the target"),
-                    alike ? code(any.profile().word()) : "depends on the target");
+                    any.summary().replace(any.target().orElseThrow().description(), "the target"),
+                    sameIntensity ? code(any.intensity().id()) : "depends on the target");
         }
         for (FaultVariant variant : family.variants()) {
             if (variant.target().isEmpty()) {
-                row(page, code(suffix(variant)), variant.summary(), drawn(variant));
+                row(page, code(suffix(variant)), variant.summary(), minimumIntensity(variant));
             }
         }
         evidence(page, family);
         parameters(page, family);
         String needs = family.variants().stream()
                 .flatMap(variant -> variant.needs().stream())
-                .map(Control::words)
+                .map(Control::description)
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!needs.isEmpty()) {
@@ -163,22 +163,22 @@ final class FaultPage {
         family.variants().stream()
                 .flatMap(variant -> variant.onlyOnDemand().stream())
                 .distinct()
-                .forEach(why ->
-                        page.append("\nExcluded from `all`: ").append(why).append(".\n"));
+                .forEach(reason ->
+                        page.append("\nExcluded from `all`: ").append(reason).append(".\n"));
     }
 
     private static void evidence(StringBuilder page, FaultFamily family) {
-        Map<String, List<String>> variantsOf = new LinkedHashMap<>();
+        Map<String, List<String>> groupedVariants = new LinkedHashMap<>();
         family.variants()
-                .forEach(variant -> variantsOf
+                .forEach(variant -> groupedVariants
                         .computeIfAbsent(variant.evidence(), all -> new ArrayList<>())
                         .add(code(suffix(variant))));
-        String each = variantsOf.entrySet().stream()
-                .map(entry -> variantsOf.size() == 1
+        String descriptions = groupedVariants.entrySet().stream()
+                .map(entry -> groupedVariants.size() == 1
                         ? entry.getKey()
                         : entry.getKey() + " (" + String.join(" ", entry.getValue()) + ")")
                 .collect(Collectors.joining("; "));
-        page.append("\nVerification: ").append(each).append(".\n");
+        page.append("\nVerification: ").append(descriptions).append(".\n");
     }
 
     /** Returns what follows the name of the family in {@code --faults}: {@code @leader} or {@code :bump}. */
@@ -186,31 +186,36 @@ final class FaultPage {
         return FaultLabel.of("", variant.name());
     }
 
-    private static String drawn(FaultVariant variant) {
+    private static String minimumIntensity(FaultVariant variant) {
         return variant.onlyOnDemand().isPresent()
                 ? "only if named"
-                : code(variant.profile().word());
+                : code(variant.intensity().id());
     }
 
     /** Appends the parameter table. Variants with an identical parameter share a row. */
     private static void parameters(StringBuilder page, FaultFamily family) {
-        Map<List<String>, List<String>> variantsOf = new LinkedHashMap<>();
+        Map<List<String>, List<String>> groupedVariants = new LinkedHashMap<>();
         for (FaultVariant variant : family.variants()) {
             for (Parameter<?> parameter : variant.parameters()) {
                 if (!parameter.name().equals(PlannedFault.KEEP_QUORUM.name())) {
-                    List<String> cells =
-                            List.of(code(parameter.name()), parameter.usual(), parameter.range(), parameter.meaning());
-                    variantsOf.computeIfAbsent(cells, all -> new ArrayList<>()).add(code(suffix(variant)));
+                    List<String> cells = List.of(
+                            code(parameter.name()),
+                            parameter.defaultValue(),
+                            parameter.range(),
+                            parameter.description());
+                    groupedVariants
+                            .computeIfAbsent(cells, all -> new ArrayList<>())
+                            .add(code(suffix(variant)));
                 }
             }
         }
-        if (variantsOf.isEmpty()) {
+        if (groupedVariants.isEmpty()) {
             return;
         }
         page.append('\n');
         row(page, "parameter", "variants", "default", "values", "meaning");
         row(page, "---", "---", "---", "---", "---");
-        variantsOf.forEach((cells, variants) -> row(
+        groupedVariants.forEach((cells, variants) -> row(
                 page,
                 cells.get(0),
                 variants.size() == family.variants().size() ? "all" : String.join(" ", variants),
@@ -223,7 +228,7 @@ final class FaultPage {
         page.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
 
-    private static String code(String word) {
-        return "`" + word + "`";
+    private static String code(String text) {
+        return "`" + text + "`";
     }
 }

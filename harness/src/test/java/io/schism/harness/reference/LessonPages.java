@@ -2,13 +2,13 @@ package io.schism.harness.reference;
 
 import io.schism.harness.lessons.ChoiceOrder;
 import io.schism.harness.lessons.Experiment;
-import io.schism.harness.lessons.Experiment.OnServers;
+import io.schism.harness.lessons.Experiment.ClusterRun;
 import io.schism.harness.lessons.Experiment.Outcome;
 import io.schism.harness.lessons.Lesson;
 import io.schism.harness.lessons.Lesson.Prediction;
 import io.schism.harness.lessons.Lesson.Remedy;
 import io.schism.harness.lessons.Lesson.Scene;
-import io.schism.harness.lessons.LessonBook;
+import io.schism.harness.lessons.LessonCatalog;
 import io.schism.harness.lessons.Phrases;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +24,11 @@ public final class LessonPages {
     /**
      * Returns the pages by file name.
      *
-     * @param folder the output directory; a page embeds {@code NUMBER.svg} if that file exists there
+     * @param directory the output directory; a page embeds {@code NUMBER.svg} if that file exists there
      */
-    public static Map<String, String> all(Path folder) {
+    public static Map<String, String> all(Path directory) {
         Map<String, String> pages = new LinkedHashMap<>();
-        StringBuilder list = new StringBuilder(ReferencePage.WRITTEN + """
+        StringBuilder list = new StringBuilder(ReferencePage.HEADER + """
                 # Lessons
 
                 `./schism learn NUMBER` starts a lesson: you predict what will happen, see it on real servers on this machine, and choose the fix.
@@ -37,14 +37,14 @@ public final class LessonPages {
                 | | lesson | approximate duration |
                 | --- | --- | --- |
                 """);
-        for (Lesson lesson : LessonBook.all()) {
+        for (Lesson lesson : LessonCatalog.all()) {
             Phrases phrases = Phrases.in("en").of(lesson);
             String file = lesson.number() + ".md";
-            pages.put(file, page(lesson, phrases, Files.exists(folder.resolve(lesson.number() + ".svg"))));
+            pages.put(file, page(lesson, phrases, Files.exists(directory.resolve(lesson.number() + ".svg"))));
             list.append("| %d | [%s](%s) | %s |\n"
                     .formatted(
                             lesson.number(),
-                            phrases.say("title"),
+                            phrases.format("title"),
                             file,
                             lesson.seconds() == 0 ? "instant" : lesson.seconds() + " s"));
         }
@@ -52,49 +52,52 @@ public final class LessonPages {
         return pages;
     }
 
-    private static String page(Lesson lesson, Phrases phrases, boolean picture) {
-        StringBuilder page = new StringBuilder(ReferencePage.WRITTEN)
-                .append("# Lesson %d: %s\n\n".formatted(lesson.number(), phrases.say("title")))
+    private static String page(Lesson lesson, Phrases phrases, boolean hasTimeline) {
+        StringBuilder page = new StringBuilder(ReferencePage.HEADER)
+                .append("# Lesson %d: %s\n\n".formatted(lesson.number(), phrases.format("title")))
                 .append("To play this lesson: `./schism learn %d`\n\n".formatted(lesson.number()))
-                .append(phrases.say("introduction"))
+                .append(phrases.format("introduction"))
                 .append('\n');
         // Random starts with similar values for consecutive seeds, so the lesson number is mixed first.
         Random random = new Random(new SplittableRandom(lesson.number()).nextLong());
         for (Scene scene : lesson.scenes()) {
             ChoiceOrder order = ChoiceOrder.of(scene, phrases).shuffled(random);
-            page.append("\n## ").append(phrases.say(scene.name() + ".question")).append("\n\n");
+            page.append("\n## ")
+                    .append(phrases.format(scene.name() + ".question"))
+                    .append("\n\n");
             for (char letter : order.keys()) {
-                page.append("- **%s** %s\n".formatted(order.label(letter), phrases.say(scene.name() + "." + letter)));
+                page.append(
+                        "- **%s** %s\n".formatted(order.label(letter), phrases.format(scene.name() + "." + letter)));
             }
             page.append("\n<details><summary>What happens</summary>\n");
             if (scene instanceof Prediction prediction) {
-                page.append("\nThe answer is **%s**. ".formatted(order.label(scene.right())))
-                        .append(phrases.say(scene.name() + ".why"))
+                page.append("\nThe answer is **%s**. ".formatted(order.label(scene.correctChoice())))
+                        .append(phrases.format(scene.name() + ".why"))
                         .append('\n')
                         .append(command(prediction.experiment()));
-                if (picture && invalidRun(prediction.experiment())) {
+                if (hasTimeline && invalidRun(prediction.experiment())) {
                     page.append("\n![Timeline of one run: ✗ marks the violation](%d.svg)\n".formatted(lesson.number()));
                 }
             } else {
                 Remedy remedy = (Remedy) scene;
                 for (char letter : order.keys()) {
                     page.append("\n**%s**%s: "
-                                    .formatted(order.label(letter), letter == scene.right() ? " is right" : ""))
-                            .append(phrases.say(scene.name() + "." + letter + ".why"))
+                                    .formatted(order.label(letter), letter == scene.correctChoice() ? " is right" : ""))
+                            .append(phrases.format(scene.name() + "." + letter + ".why"))
                             .append('\n')
                             .append(command(remedy.changes().get(letter - 'a')));
                 }
             }
             page.append("\n</details>\n");
         }
-        return page.append('\n').append(phrases.say("summary")).append('\n').toString();
+        return page.append('\n').append(phrases.format("summary")).append('\n').toString();
     }
 
     private static boolean invalidRun(Experiment experiment) {
-        return experiment instanceof OnServers && experiment.expected() == Outcome.INVALID;
+        return experiment instanceof ClusterRun && experiment.expected() == Outcome.INVALID;
     }
 
     private static String command(Experiment experiment) {
-        return experiment instanceof OnServers run ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
+        return experiment instanceof ClusterRun run ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
     }
 }

@@ -16,7 +16,7 @@ public enum ReferencePage {
     ELECTIONS("elections.md", ElectionPage::text);
 
     /** The header of every generated page. */
-    public static final String WRITTEN = "<!-- Written by .ci/docs; do not edit. -->\n\n";
+    public static final String HEADER = "<!-- Written by .ci/docs; do not edit. -->\n\n";
 
     private final String file;
 
@@ -35,6 +35,6 @@ public enum ReferencePage {
 
     /** Returns the page as Markdown. */
     public String text() {
-        return WRITTEN + text.get();
+        return HEADER + text.get();
     }
 }

@@ -30,7 +30,7 @@ final class WorkloadPage {
                             workload.name(),
                             workload.name(),
                             description.clients(),
-                            description.promise(),
+                            description.guarantee(),
                             systems(workload)));
         }
         page.append("""
@@ -40,16 +40,16 @@ final class WorkloadPage {
             failed read is attempted up to five times. If that would take more than %s operations, each key is read from fewer nodes. Final reads detect
             writes that were lost late in the run, or on keys that are no longer used. `final-reads` in the verdict counts the reads
             and names the keys that were not read.
-            """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MOST)));
+            """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MAX_READS)));
         Workloads.all().forEach(workload -> page.append(section(workload.name(), workload)));
-        Systems.shipped().stream()
+        Systems.builtIn().stream()
                 .filter(system -> !system.workloads().equals(Workloads.all()))
-                .forEach(system -> page.append(ownWorkloads(system)));
+                .forEach(system -> page.append(systemSpecificWorkloads(system)));
         return page.toString();
     }
 
     /** Describes the workloads specific to one system. Headings include the system, because names may collide. */
-    private static String ownWorkloads(SystemType system) {
+    private static String systemSpecificWorkloads(SystemType system) {
         StringBuilder text = new StringBuilder("""
 
             # Workloads of %s
@@ -64,15 +64,15 @@ final class WorkloadPage {
                             system.name(),
                             workload.name(),
                             workload.description().clients(),
-                            workload.description().promise()));
+                            workload.description().guarantee()));
         }
         system.workloads().forEach(workload -> text.append(section(system.name() + " " + workload.name(), workload)));
         return text.toString();
     }
 
     private static String systems(SessionWorkload workload) {
-        return Systems.shipped().stream()
-                .filter(system -> system.abilities().containsAll(workload.needs()))
+        return Systems.builtIn().stream()
+                .filter(system -> system.capabilities().containsAll(workload.requiredCapabilities()))
                 .map(SystemType::name)
                 .collect(Collectors.joining(", "));
     }
@@ -89,14 +89,14 @@ final class WorkloadPage {
             """.formatted(
                         heading,
                         description.clients(),
-                        description.promise(),
+                        description.guarantee(),
                         description.details(),
                         description.finds(),
                         line("Cannot detect", description.misses()),
                         line("Never sends", description.unsent()));
     }
 
-    private static String line(String name, String words) {
-        return words.isEmpty() ? "" : "\n- " + name + ": " + words + ".";
+    private static String line(String name, String text) {
+        return text.isEmpty() ? "" : "\n- " + name + ": " + text + ".";
     }
 }

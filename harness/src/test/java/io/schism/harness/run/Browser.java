@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A headless Chromium driven through the DevTools protocol. Not thread-safe. */
 final class Browser implements AutoCloseable, WebSocket.Listener {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path profile;
     private final Process process;
     private final WebSocket socket;
     private final StringBuilder message = new StringBuilder();
-    private final AtomicInteger numbers = new AtomicInteger();
-    private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
-    private final List<String> complaints = new CopyOnWriteArrayList<>();
+    private final AtomicInteger requestIds = new AtomicInteger();
+    private final Map<Integer, CompletableFuture<JsonNode>> responses = new ConcurrentHashMap<>();
+    private final List<String> consoleErrors = new CopyOnWriteArrayList<>();
 
     Browser() throws IOException, InterruptedException {
         profile = Files.createTempDirectory("schism-browser-");
@@ -65,7 +65,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     /** Finds the first tab through the debugging port that Chromium writes to its profile directory. */
     private URI tab(HttpClient http) throws IOException, InterruptedException {
         Path port = profile.resolve("DevToolsActivePort");
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < end && process.isAlive()) {
             if (Files.exists(port) && Files.readAllLines(port).size() > 1) {
                 URI list = URI.create(
@@ -87,18 +87,18 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
         message.append(part);
         if (last) {
-            take(message.toString());
+            onMessage(message.toString());
             message.setLength(0);
         }
         from.request(1);
         return null;
     }
 
-    private void take(String text) {
+    private void onMessage(String text) {
         try {
             JsonNode event = JSON.readTree(text);
             CompletableFuture<JsonNode> waiting =
-                    answers.remove(event.path("id").asInt(-1));
+                    responses.remove(event.path("id").asInt(-1));
             if (waiting != null) {
                 waiting.complete(event.path("result"));
             }
@@ -106,35 +106,35 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
             boolean logged = event.at("/params/entry/level").asText().equals("error")
                     || event.at("/params/type").asText().equals("error");
             if (thrown || logged) {
-                complaints.add(text);
+                consoleErrors.add(text);
             }
         } catch (IOException e) {
-            complaints.add(text);
+            consoleErrors.add(text);
         }
     }
 
     private JsonNode call(String method, Map<String, ?> parameters) {
-        int number = numbers.incrementAndGet();
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        answers.put(number, answer);
+        int number = requestIds.incrementAndGet();
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
+        responses.put(number, response);
         try {
             String request = JSON.writeValueAsString(Map.of("id", number, "method", method, "params", parameters));
             socket.sendText(request, true).join();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
-        return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        return response.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     /** Returns and clears the console errors. */
-    List<String> complaints() {
-        List<String> all = List.copyOf(complaints);
-        complaints.clear();
+    List<String> consoleErrors() {
+        List<String> all = List.copyOf(consoleErrors);
+        consoleErrors.clear();
         return all;
     }
 
     /** Sets the viewport width in pixels and the color scheme. */
-    void look(int width, boolean dark) {
+    void setViewport(int width, boolean dark) {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
@@ -152,14 +152,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Waits for pending animation frames to render. */
     void settle() {
-        ask(
+        evaluate(
                 "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(() => done(1), 0))))");
     }
 
     /** Waits until an expression is true. */
     void until(String expression) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!ask(expression).asBoolean()) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!evaluate(expression).asBoolean()) {
             if (System.nanoTime() > end) {
                 throw new IllegalStateException("never true: " + expression);
             }
@@ -167,10 +167,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     /** Evaluates a JavaScript expression in the page. */
-    JsonNode ask(String expression) {
-        JsonNode answer =
+    JsonNode evaluate(String expression) {
+        JsonNode response =
                 call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
-        return Objects.requireNonNull(answer).at("/result/value");
+        return Objects.requireNonNull(response).at("/result/value");
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
@@ -44,7 +44,7 @@ class ClusterDiagramTest {
             "[...document.querySelectorAll('.cluster *')].filter(e => /NaN|Infinity|undefined/.test(e.outerHTML)).length";
 
     /** Checks that the bar and label of the violating call lie within the diagram. */
-    private static final String WRONG_IN_VIEW = """
+    private static final String VIOLATION_IN_VIEW = """
             (() => {
               const plot = document.querySelector('.cluster svg').getBoundingClientRect();
               return [...document.querySelectorAll('.violation-call.offending > *')].every(part => {
@@ -54,26 +54,26 @@ class ClusterDiagramTest {
             })()""";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void showsWhoLedWhenTheWrongAnswerWasGiven() throws Exception {
-        Needs.program("chromium", "chromium");
-        Path page = Files.writeString(folder.resolve("report.html"), Report.html(staleRead(), "runs/x"));
+    void showsLeadersAtTimeOfViolation() throws Exception {
+        Requires.program("chromium", "chromium");
+        Path page = Files.writeString(directory.resolve("report.html"), Report.html(staleRead(), "runs/x"));
         try (Browser browser = new Browser()) {
             for (int width : new int[] {400, 1280, 2560}) {
                 for (boolean dark : new boolean[] {false, true}) {
                     String where = "at " + width + (dark ? ", dark" : ", light");
-                    browser.look(width, dark);
-                    browser.complaints();
+                    browser.setViewport(width, dark);
+                    browser.consoleErrors();
                     browser.open(page);
                     browser.until("document.querySelector('.violation-call.offending') !== null");
 
-                    assertThat(browser.complaints()).as("errors " + where).isEmpty();
-                    assertThat(browser.ask(BROKEN).asInt())
+                    assertThat(browser.consoleErrors()).as("errors " + where).isEmpty();
+                    assertThat(browser.evaluate(BROKEN).asInt())
                             .as("broken shapes " + where)
                             .isZero();
-                    assertThat(browser.ask(WRONG_IN_VIEW).asBoolean())
+                    assertThat(browser.evaluate(VIOLATION_IN_VIEW).asBoolean())
                             .as("the violating call is in view " + where)
                             .isTrue();
                 }
@@ -94,12 +94,12 @@ class ClusterDiagramTest {
     }
 
     private static String text(Browser browser, String selector) {
-        return browser.ask("document.querySelector('" + selector + "').textContent")
+        return browser.evaluate("document.querySelector('" + selector + "').textContent")
                 .asText();
     }
 
     private static int count(Browser browser, String selector) {
-        return browser.ask("document.querySelectorAll('" + selector + "').length")
+        return browser.evaluate("document.querySelectorAll('" + selector + "').length")
                 .asInt();
     }
 

@@ -19,18 +19,18 @@ import org.junit.jupiter.api.Test;
 /** Tests which violations count after a destructive fault was partially injected. */
 class CombinedCheckerTest {
     private static final List<CheckResult> NO_FINDINGS = List.of();
-    private static final List<CheckResult> BROKE_OFF =
+    private static final List<CheckResult> PARTIAL_FAULT =
             List.of(CheckResult.unknown("nemesis", "restore a snapshot was only partially injected: the disk is full"));
 
     /** The seeded bug: a write is lost although no fault destroyed data. */
     @Test
-    void convictsASystemThatLosesAWrite() {
-        assertThat(judge(List.of(), NO_FINDINGS).verdict()).isEqualTo(Verdict.INVALID);
+    void reportsInvalidWhenWriteIsLost() {
+        assertThat(check(List.of(), NO_FINDINGS).verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
-    void blamesNoSystemForWhatAFaultDestroyedAndNamesTheFault() {
-        CheckResult result = judge(List.of(halfDone(25)), BROKE_OFF);
+    void reportsUnknownWhenViolationFollowsPartialFault() {
+        CheckResult result = check(List.of(partialFault(25)), PARTIAL_FAULT);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason())
@@ -38,25 +38,25 @@ class CombinedCheckerTest {
     }
 
     @Test
-    void convictsWhatWasWrongBeforeTheFaultBegan() {
-        assertThat(judge(List.of(halfDone(45)), BROKE_OFF).verdict()).isEqualTo(Verdict.INVALID);
+    void reportsViolationThatPrecedesPartialFault() {
+        assertThat(check(List.of(partialFault(45)), PARTIAL_FAULT).verdict()).isEqualTo(Verdict.INVALID);
     }
 
     /** Findings from outside the history, such as two leaders in one term, cover the whole run. */
     @Test
-    void blamesNoSystemForWhatWasSeenBesideTheHistory() {
-        List<CheckResult> findings = new ArrayList<>(BROKE_OFF);
+    void downgradesExternalFindingAfterPartialFault() {
+        List<CheckResult> findings = new ArrayList<>(PARTIAL_FAULT);
         findings.add(CheckResult.invalid("replicas", "n1 and n2 led in term 3", Map.of(), List.of()));
 
-        assertThat(judge(List.of(halfDone(25)), findings).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(check(List.of(partialFault(25)), findings).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
     void checksOnlyOperationsBeforeAnInternalFailure() {
         List<CheckResult> failed = List.of(CheckResult.unknown("harness", "the proxy failed"));
 
-        assertThat(judge(List.of(harnessFailed(25)), failed).reason()).isEqualTo("harness: the proxy failed");
-        assertThat(judge(List.of(harnessFailed(45)), failed).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(check(List.of(harnessFailed(25)), failed).reason()).isEqualTo("harness: the proxy failed");
+        assertThat(check(List.of(harnessFailed(45)), failed).verdict()).isEqualTo(Verdict.INVALID);
     }
 
     private static Operation harnessFailed(long since) {
@@ -65,7 +65,7 @@ class CombinedCheckerTest {
     }
 
     /** Checks a history in which a write is acknowledged at time 20 and missing at time 40. */
-    private static CheckResult judge(List<Operation> nemesis, List<CheckResult> findings) {
+    private static CheckResult check(List<Operation> nemesis, List<CheckResult> findings) {
         List<Operation> operations = new ArrayList<>(List.of(
                 operation(0, 10, Type.INVOKE, "write", 7L),
                 operation(1, 20, Type.OK, "write", 7L),
@@ -81,7 +81,7 @@ class CombinedCheckerTest {
     }
 
     /** Returns the record of a partially injected fault that started at {@code since}. */
-    private static Operation halfDone(long since) {
+    private static Operation partialFault(long since) {
         Map<String, Object> value = Map.of("id", 1L, "phase", CombinedChecker.HALF_DONE, "since", since);
         return new Operation(4, 50, Operation.NEMESIS, Type.INFO, "restore", null, value, null);
     }

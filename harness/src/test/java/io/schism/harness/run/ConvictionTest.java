@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(900)
 class ConvictionTest {
-    private static final int MOST_RUNS = 6;
+    private static final int MAX_RUNS = 6;
 
     @TempDir
     Path runs;
@@ -30,8 +30,8 @@ class ConvictionTest {
      * ratis-linearizable-reads}).
      */
     @Test
-    void passesRaftWithReadsThroughTheLog() throws Exception {
-        RunOutcome outcome = WholeRun.of(raft("logged").seed(1));
+    void passesRatisWithReadsThroughTheLog() throws Exception {
+        RunOutcome outcome = WholeRun.of(ratis("logged").seed(1));
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("report.html")).isNotEmptyFile();
@@ -39,49 +39,49 @@ class ConvictionTest {
     }
 
     @Test
-    void convictsRaftWithItsOwnDefaultReads() throws Exception {
-        convicts(seed -> raft("default").seed(seed));
+    void detectsStaleDefaultReadsInRatis() throws Exception {
+        assertDetected(seed -> ratis("default").seed(seed));
     }
 
     @Test
     void passesEtcdWithLinearizableReads() throws Exception {
-        Needs.etcd();
+        Requires.etcd();
         RunOutcome outcome = WholeRun.of(etcd("linearizable").seed(1));
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
     }
 
     @Test
-    void convictsEtcdWithSerializableReads() throws Exception {
-        Needs.etcd();
-        convicts(seed -> etcd("serializable").seed(seed));
+    void detectsStaleSerializableReadsInEtcd() throws Exception {
+        Requires.etcd();
+        assertDetected(seed -> etcd("serializable").seed(seed));
     }
 
-    private static void convicts(IntFunction<RunOptions> configuration) throws Exception {
-        for (int seed = 1; seed <= MOST_RUNS; seed++) {
+    private static void assertDetected(IntFunction<RunOptions> configuration) throws Exception {
+        for (int seed = 1; seed <= MAX_RUNS; seed++) {
             RunOutcome outcome = WholeRun.of(configuration.apply(seed));
             if (outcome.result().verdict() == Verdict.INVALID) {
-                CheckResult guilty = outcome.result().parts().stream()
+                CheckResult violation = outcome.result().parts().stream()
                         .filter(part -> part.verdict() == Verdict.INVALID)
                         .findFirst()
                         .orElseThrow();
-                assertThat(guilty.checker()).isEqualTo("linearizable");
-                assertThat(guilty.evidence()).isNotEmpty();
-                assertThat(guilty.reason()).contains("read");
+                assertThat(violation.checker()).isEqualTo("linearizable");
+                assertThat(violation.evidence()).isNotEmpty();
+                assertThat(violation.reason()).contains("read");
                 assertThat(Files.readString(outcome.directory().resolve("verdict.json"))
                                 .contains("invalid"))
                         .isTrue();
                 return;
             }
         }
-        throw new AssertionError("the seeded bug was not detected in " + MOST_RUNS + " runs");
+        throw new AssertionError("the seeded bug was not detected in " + MAX_RUNS + " runs");
     }
 
     /**
      * Drops the leader's inbound traffic and then isolates it. Random faults cause too few stale reads on a slow
      * machine.
      */
-    private RunOptions raft(String read) {
+    private RunOptions ratis(String read) {
         return RunConfiguration.builder()
                 .system("ratis")
                 .nodes(3)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.disk.FuseMounts;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import java.nio.file.Files;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(900)
 final class DiskFaultsTest {
-    private static final int MOST_RUNS = 6;
-    private static final String SICK = String.join(
+    private static final int MAX_RUNS = 6;
+    private static final String DISK_FAULT_PLAN = String.join(
             "\n",
             // Crashing faults come last: while two nodes restart, writes fail and no fault can be verified.
             planned(4, "2000ms", "disk", "slow-fsync", ",'parameters':{'target':'leader'}"),
@@ -37,19 +37,19 @@ final class DiskFaultsTest {
             planned(5, "20000ms", "power", "all"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void needsDisks() {
-        Needs.fuse();
+        Requires.fuse();
     }
 
     @ParameterizedTest
     @CsvSource({"local, etcd, set", "local, ratis, register", "docker, etcd, register"})
-    void provesEveryTroubleAndRecovers(String environment, String system, String workload) throws Exception {
+    void verifiesEveryDiskFaultAndRecovers(String environment, String system, String workload) throws Exception {
         requires(environment, system);
 
-        RunOutcome outcome = WholeRun.of(sick(system, workload).environment(environment));
+        RunOutcome outcome = WholeRun.of(withDiskFaults(system, workload).environment(environment));
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         List<String> faults = Files.readAllLines(outcome.directory().resolve("faults.jsonl"));
@@ -62,9 +62,9 @@ final class DiskFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"local, etcd, etcd, truncate-wal", "local, ratis, etcd, flip-snapshot"})
-    void replacesANodeWhoseFilesWereDamaged(String environment, String system, String binary, String variant)
+    void replacesNodeWithCorruptedFiles(String environment, String system, String binary, String variant)
             throws Exception {
-        replacesTheDamagedNode(environment, system, binary, variant);
+        assertCorruptedNodeIsReplaced(environment, system, binary, variant);
     }
 
     @Tag("soak")
@@ -76,12 +76,12 @@ final class DiskFaultsTest {
         "docker, etcd, etcd, flip-wal",
         "docker, etcd, etcd, truncate-snapshot"
     })
-    void replacesFurtherNodesWhoseFilesWereDamaged(String environment, String system, String binary, String variant)
+    void replacesNodeWithCorruptedFilesInMoreVariants(String environment, String system, String binary, String variant)
             throws Exception {
-        replacesTheDamagedNode(environment, system, binary, variant);
+        assertCorruptedNodeIsReplaced(environment, system, binary, variant);
     }
 
-    private void replacesTheDamagedNode(String environment, String system, String binary, String variant)
+    private void assertCorruptedNodeIsReplaced(String environment, String system, String binary, String variant)
             throws Exception {
         requires(environment, system);
         if (!binary.equals("etcd")) {
@@ -113,17 +113,17 @@ final class DiskFaultsTest {
     }
 
     private void assertNothingIsLeft(RunOutcome outcome) {
-        assertThat(FuseMounts.all()).noneMatch(mount -> mount.startsWith(folder));
+        assertThat(FuseMounts.all()).noneMatch(mount -> mount.startsWith(directory));
         assertThat(outcome.directory().resolve("disks")).doesNotExist();
         assertThat(outcome.directory().resolve("data")).doesNotExist();
     }
 
-    /** The control is the first case of {@link #provesEveryTroubleAndRecovers}, which differs only in this setting. */
+    /** The control is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in this setting. */
     @Test
-    void convictsEtcdThatDoesNotSync() throws Exception {
-        Needs.etcd();
-        for (int seed = 1; seed <= MOST_RUNS; seed++) {
-            RunOutcome outcome = WholeRun.of(sick("etcd", "set")
+    void detectsLostWritesWhenEtcdSkipsFsync() throws Exception {
+        Requires.etcd();
+        for (int seed = 1; seed <= MAX_RUNS; seed++) {
+            RunOutcome outcome = WholeRun.of(withDiskFaults("etcd", "set")
                     .settings(Map.of("unsafe-no-fsync", "on"))
                     .seed(seed));
             if (outcome.result().verdict() == Verdict.INVALID) {
@@ -131,29 +131,29 @@ final class DiskFaultsTest {
                 return;
             }
         }
-        throw new AssertionError("no lost write was detected in " + MOST_RUNS + " runs of etcd without fsync");
+        throw new AssertionError("no lost write was detected in " + MAX_RUNS + " runs of etcd without fsync");
     }
 
-    private RunOptions sick(String system, String workload) throws Exception {
-        return configuration(system, SICK).workload(workload).timeLimit(Duration.ofSeconds(24));
+    private RunOptions withDiskFaults(String system, String workload) throws Exception {
+        return configuration(system, DISK_FAULT_PLAN).workload(workload).timeLimit(Duration.ofSeconds(24));
     }
 
     private RunOptions configuration(String system, String plan) throws Exception {
-        Path file = Files.writeString(folder.resolve("plan.jsonl"), plan + "\n");
+        Path file = Files.writeString(directory.resolve("plan.jsonl"), plan + "\n");
         return RunConfiguration.builder()
                 .system(system)
                 .nodes(3)
                 .plan(file)
                 .seed(1)
-                .runs(folder);
+                .runs(directory);
     }
 
     private static void requires(String environment, String system) {
         if (system.equals("etcd")) {
-            Needs.etcd();
+            Requires.etcd();
         }
         if (environment.equals("docker")) {
-            Needs.containers();
+            Requires.containers();
         }
     }
 

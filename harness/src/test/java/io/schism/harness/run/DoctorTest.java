@@ -7,27 +7,27 @@ import org.junit.jupiter.api.Test;
 
 class DoctorTest {
     @Test
-    void saysOnceWhatThisMachineCanDo() {
+    void reportsCapabilitiesOfThisMachine() {
         assertThat(new Doctor(Optional.of("/nowhere/etcd")).machine())
                 .hasSizeBetween(8, 14)
                 .anySatisfy(finding -> {
                     assertThat(finding.name()).isEqualTo("local");
-                    assertThat(finding.works()).isTrue();
+                    assertThat(finding.passed()).isTrue();
                 })
                 .anySatisfy(finding -> {
                     assertThat(finding.name()).isEqualTo("etcd");
-                    assertThat(finding.works()).isFalse();
+                    assertThat(finding.passed()).isFalse();
                 })
                 .noneMatch(finding -> finding.name().equals("doctor"));
     }
 
     @Test
-    void saysInALineWhyNoNodeCanBeMade() {
+    void reportsSingleFindingWhenBinaryIsMissing() {
         assertThat(new Doctor(Optional.of("/nowhere/etcd")).faults("local", "etcd"))
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.works()).isFalse();
-                    assertThat(finding.words()).contains("/nowhere/etcd", "install etcd");
+                    assertThat(finding.passed()).isFalse();
+                    assertThat(finding.message()).contains("/nowhere/etcd", "install etcd");
                 });
     }
 }

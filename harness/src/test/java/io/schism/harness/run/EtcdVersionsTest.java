@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.harness.environment.Finding;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -30,30 +30,32 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(600)
 class EtcdVersionsTest {
-    private static final Duration FIRST = Duration.ofSeconds(3);
-    private static final Duration APART = Duration.ofMillis(2500);
-    private static final Duration HELD = Duration.ofMillis(1500);
-    private static final String MISTAKE = "restore";
+    private static final Duration FIRST_FAULT_TIME = Duration.ofSeconds(3);
+    private static final Duration FAULT_INTERVAL = Duration.ofMillis(2500);
+    private static final Duration FAULT_DURATION = Duration.ofMillis(1500);
+    private static final String EXCLUDED_FAMILY = "restore";
     private static final int ATTEMPTS = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource({"3.5, newest", "3.6, newest", "3.7, 3.6"})
-    void isRightUnderEveryKindOfFault(String version, String other) throws IOException {
+    void findsNoViolationUnderEveryFaultFamily(String version, String other) throws IOException {
         NeedsEtcd.version(version);
         List<String> faults = faults(version);
         Path plan = plan(faults);
-        Duration timeLimit = FIRST.plus(APART.multipliedBy(faults.size()));
+        Duration timeLimit = FIRST_FAULT_TIME.plus(FAULT_INTERVAL.multipliedBy(faults.size()));
 
         RunOutcome outcome = run(version, other, plan, timeLimit);
-        for (int made = 1; made < ATTEMPTS && (!unproven(outcome).isEmpty() || onlyLeasesEndedEarly(outcome)); made++) {
+        for (int attempt = 1;
+                attempt < ATTEMPTS && (!unverifiedFaults(outcome).isEmpty() || onlyLeasesEndedEarly(outcome));
+                attempt++) {
             outcome = run(version, other, plan, timeLimit); // a busy machine may fail to verify a fault in time
         }
 
         CheckResult result = outcome.result();
-        assertThat(unproven(outcome)).as(result.reason()).isEmpty();
+        assertThat(unverifiedFaults(outcome)).as(result.reason()).isEmpty();
         assertThat(result.verdict()).as(result.reason()).isNotEqualTo(Verdict.INVALID);
     }
 
@@ -69,7 +71,7 @@ class EtcdVersionsTest {
                                 .plan(plan)
                                 .timeLimit(timeLimit)
                                 .seed(1)
-                                .runs(folder.resolve("runs"))
+                                .runs(directory.resolve("runs"))
                                 .build(),
                         line -> {})
                 .execute();
@@ -77,36 +79,36 @@ class EtcdVersionsTest {
 
     /** Matches a known etcd bug that occurs after leader changes: docs/found/etcd-leases-end-early.md. */
     private static boolean onlyLeasesEndedEarly(RunOutcome outcome) {
-        List<CheckResult> broken = outcome.result().parts().stream()
+        List<CheckResult> violations = outcome.result().parts().stream()
                 .filter(part -> part.verdict() == Verdict.INVALID)
                 .toList();
-        return broken.size() == 1
-                && broken.get(0).details().get("anomalies") instanceof Map<?, ?> anomalies
+        return violations.size() == 1
+                && violations.get(0).details().get("anomalies") instanceof Map<?, ?> anomalies
                 && anomalies.keySet().equals(Set.of("lease-expired-early"));
     }
 
     /** Returns the faults that were injected but not verified or not healed. Skipped faults do not count. */
-    private static List<String> unproven(RunOutcome outcome) {
+    private static List<String> unverifiedFaults(RunOutcome outcome) {
         return outcome.record().faults().stream()
-                .filter(fault -> fault.begun() != null && !fault.proven())
+                .filter(fault -> fault.begun() != null && !fault.verified())
                 .map(FaultWindow::name)
                 .toList();
     }
 
     /** Picks one available variant per family, varying the choice by version. */
     private static List<String> faults(String version) {
-        Set<String> possible = new Doctor(Optional.of(version))
+        Set<String> availableFaults = new Doctor(Optional.of(version))
                 .faults("local", "etcd").stream()
-                        .filter(Finding::works)
-                        .map(Finding::name)
+                        .filter(DoctorCheck::passed)
+                        .map(DoctorCheck::name)
                         .collect(Collectors.toSet());
         List<String> faults = new ArrayList<>();
         FaultCatalog.standard().families().forEach(family -> {
             List<String> variants = family.variants().stream()
                     .map(variant -> FaultLabel.of(family.name(), variant.name()))
-                    .filter(possible::contains)
+                    .filter(availableFaults::contains)
                     .toList();
-            if (!variants.isEmpty() && !family.name().equals(MISTAKE)) {
+            if (!variants.isEmpty() && !family.name().equals(EXCLUDED_FAMILY)) {
                 faults.add(variants.get(version.charAt(2) % variants.size()));
             }
         });
@@ -121,12 +123,14 @@ class EtcdVersionsTest {
                     "{\"id\":%d,\"event\":\"planned\",\"at\":\"%dms\",\"hold\":\"%dms\",\"fault\":\"%s\",\"variant\":\"%s\",\"seed\":%d}"
                             .formatted(
                                     i + 1,
-                                    FIRST.plus(APART.multipliedBy(i)).toMillis(),
-                                    HELD.toMillis(),
+                                    FIRST_FAULT_TIME
+                                            .plus(FAULT_INTERVAL.multipliedBy(i))
+                                            .toMillis(),
+                                    FAULT_DURATION.toMillis(),
                                     names[0],
                                     names[1],
                                     i + 1));
         }
-        return Files.write(folder.resolve("plan.jsonl"), lines);
+        return Files.write(directory.resolve("plan.jsonl"), lines);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.harness.Leftovers;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,20 +30,20 @@ final class LimitFaultsTest {
             planned(5, "14500ms", "kill", "one"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
-    static void needsGroups() {
-        Needs.controlGroups();
+    static void needsCgroups() {
+        Requires.controlGroups();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "ratis"})
-    void provesEveryLimitAndRecovers(String system) throws Exception {
+    void verifiesEveryCgroupFaultAndRecovers(String system) throws Exception {
         if (system.equals("etcd")) {
-            Needs.etcd();
+            Requires.etcd();
         }
-        Path plan = Files.writeString(folder.resolve("plan.jsonl"), PLAN + "\n");
+        Path plan = Files.writeString(directory.resolve("plan.jsonl"), PLAN + "\n");
 
         RunOutcome outcome = WholeRun.of(RunConfiguration.builder()
                 .system(system)
@@ -51,7 +51,7 @@ final class LimitFaultsTest {
                 .plan(plan)
                 .seed(1)
                 .timeLimit(Duration.ofSeconds(19))
-                .runs(folder));
+                .runs(directory));
 
         // The kill is scheduled while all nodes are frozen and may be skipped, which makes the nemesis result unknown.
         assertThat(outcome.result().parts())
@@ -65,10 +65,10 @@ final class LimitFaultsTest {
             String end = "{\"id\":" + id + ",\"event\":\"healed\"";
             assertThat(faults).anyMatch(line -> line.startsWith(end));
         }
-        assertThat(groups(outcome.directory())).isEmpty();
+        assertThat(cgroups(outcome.directory())).isEmpty();
     }
 
-    private static List<Path> groups(Path run) throws Exception {
+    private static List<Path> cgroups(Path run) throws Exception {
         String name = "schism-" + run.toRealPath().getFileName() + ".";
         return Leftovers.controlGroups(name);
     }

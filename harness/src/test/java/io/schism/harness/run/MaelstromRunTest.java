@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.schism.checkers.Verdict;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.results.FaultWindow;
 import io.schism.results.report.ConsoleSummary;
 import java.io.IOException;
@@ -49,8 +49,8 @@ class MaelstromRunTest {
     }
 
     @Test
-    void judgesAProgramInJavaScript() {
-        Needs.program("node", "nodejs");
+    void checksAProgramInJavaScript() {
+        Requires.program("node", "nodejs");
         String program = EXAMPLES.resolve("unique_ids.js").toString();
 
         assertThat(run(program, "", "unique-ids").result().verdict()).isEqualTo(Verdict.VALID);
@@ -61,8 +61,8 @@ class MaelstromRunTest {
     }
 
     @Test
-    void judgesAProgramInPythonAndRecordsItsMessages() {
-        Needs.program("python3", "python3");
+    void checksAProgramInPythonAndRecordsItsMessages() {
+        Requires.program("python3", "python3");
 
         RunOutcome outcome = run(EXAMPLES.resolve("broadcast.py").toString(), "", "broadcast");
 
@@ -72,7 +72,7 @@ class MaelstromRunTest {
 
     @Test
     void reportsAThreadThatDiesInANodeWithoutChangingTheVerdict() throws IOException {
-        Needs.program("python3", "python3");
+        Requires.program("python3", "python3");
         Path program = Files.writeString(runs.resolve("dying_thread.py"), """
             import json, sys, threading
             def helper():
@@ -102,7 +102,7 @@ class MaelstromRunTest {
     }
 
     @Test
-    void judgesAProgramInJava() {
+    void checksAProgramInJava() {
         String program = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
         RunOutcome outcome = run(program, EXAMPLES.resolve("Counter.java").toString(), "pn-counter");
@@ -111,8 +111,8 @@ class MaelstromRunTest {
     }
 
     @Test
-    void namesTheNodeAndTheLineThatIsNoMessage() throws Exception {
-        Needs.program("python3", "python3");
+    void reportsOutputLineThatIsNotAMessage() throws Exception {
+        Requires.program("python3", "python3");
         Path program = runs.resolve("chatty.py");
         Files.writeString(program, """
             import json, sys
@@ -132,8 +132,8 @@ class MaelstromRunTest {
     }
 
     @Test
-    void namesTheMessageThatWasPutBehindItsReaders() throws Exception {
-        Needs.program("python3", "python3");
+    void detectsMessageInsertedAtEarlierOffset() throws Exception {
+        Requires.program("python3", "python3");
         Path program = runs.resolve("log.py");
         Files.writeString(program, """
             import json, sys
@@ -167,8 +167,8 @@ class MaelstromRunTest {
     }
 
     /** Writes a node that acknowledges every request, with the given Python code inserted as a seeded bug. */
-    private Path program(String mistake) throws IOException {
-        Needs.program("python3", "python3");
+    private Path program(String seededBug) throws IOException {
+        Requires.program("python3", "python3");
         Path program = runs.resolve("node.py");
         Files.writeString(program, """
             import json, sys
@@ -184,12 +184,12 @@ class MaelstromRunTest {
                 %s
                 answer["in_reply_to"] = body["msg_id"]
                 print(json.dumps({"src": request["dest"], "dest": request["src"], "body": answer}), flush=True, end=end)
-            """.formatted(mistake));
+            """.formatted(seededBug));
         return program;
     }
 
     @Test
-    void aNodeThatFallsSilentIsNotValid() throws IOException {
+    void reportsUnknownWhenNodeStopsResponding() throws IOException {
         RunOutcome outcome =
                 run(1, "python3", program("if asked > 20: continue").toString(), "unique-ids");
 
@@ -198,7 +198,7 @@ class MaelstromRunTest {
     }
 
     @Test
-    void aPartitionOfNodesThatDoNotTalkTestedNothing() throws IOException {
+    void leavesPartitionUnverifiedWhenNodesSendNoMessages() throws IOException {
         RunOutcome outcome = WholeRun.of(RunConfiguration.builder()
                 .system("maelstrom")
                 .program("python3")
@@ -213,23 +213,23 @@ class MaelstromRunTest {
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().faults())
                 .isNotEmpty()
-                .noneMatch(FaultWindow::proven)
+                .noneMatch(FaultWindow::verified)
                 .allSatisfy(fault -> assertThat(fault.evidence()).contains("no message between these nodes"));
     }
 
     @Test
-    void namesTheExceptionOfAProgramAndReadsAgain() throws IOException {
-        String mistake =
+    void reportsNodeErrorAndRetriesRead() throws IOException {
+        String seededBug =
                 "if body['type'] == 'read' and asked % 3: answer = {'type': 'error', 'code': 13, 'text': 'no leader'}";
 
-        RunOutcome outcome = run(1, "python3", program(mistake).toString(), "broadcast");
+        RunOutcome outcome = run(1, "python3", program(seededBug).toString(), "broadcast");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(String.valueOf(outcome.result().parts())).contains("n0 responded to read with error 13: no leader");
     }
 
     @Test
-    void findsALockWithTwoHolders() throws IOException {
+    void detectsLockHeldTwice() throws IOException {
         String lock = """
             if asked == 1: owner = None
                 if body['type'] == 'acquire' and owner not in (None, body['client']): answer = {'type': 'error', 'code': 22}
@@ -244,7 +244,7 @@ class MaelstromRunTest {
     }
 
     @Test
-    void findsASetThatKeepsAnElementTwice() throws IOException {
+    void detectsDuplicateSetElement() throws IOException {
         String list = "answer['value'] = seen; body['type'] == 'add' and seen.append(body['element'])";
         String set = "answer['value'] = seen; body['type'] == 'add' and body['element'] not in seen and"
                 + " seen.append(body['element'])";
@@ -256,7 +256,7 @@ class MaelstromRunTest {
     }
 
     @Test
-    void saysAtOnceWhyAProgramIsNeverReady() throws IOException {
+    void failsFastWhenProgramCannotInitialize() throws IOException {
         String silent = program("end = ''").toString();
         assertThatThrownBy(() -> run(1, "python3", silent, "echo")).hasMessageContaining("without a trailing newline");
 
@@ -283,7 +283,7 @@ class MaelstromRunTest {
         Path folder = Path.of("..", "..", "shared", "cases", "maelstrom", name);
         assumeThat(folder).as("the shared programs lie beside the repository").isDirectory();
         boolean python = Files.exists(folder.resolve("node.py"));
-        Needs.program(python ? "python3" : "node", python ? "python3" : "nodejs");
+        Requires.program(python ? "python3" : "node", python ? "python3" : "nodejs");
 
         String program = folder.resolve(python ? "node.py" : "node.js").toString();
 

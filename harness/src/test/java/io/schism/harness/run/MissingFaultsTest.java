@@ -22,31 +22,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when a requested fault that was never injected makes the verdict unknown. */
 class MissingFaultsTest {
-    private static final Missed NOTHING_TO_DAMAGE =
+    private static final Missed NOTHING_TO_CORRUPT =
             new Missed("corrupt-file", "corrupt-file:flip-snapshot", false, "there is no snapshot yet");
 
     @Test
-    void aFaultThatWasNamedAndNeverHappenedLeavesTheRunUnknown() {
-        RunOptions named = run().faults("kill,corrupt-file");
+    void reportsUnknownWhenRequestedFaultIsNeverInjected() {
+        RunOptions explicitFaults = run().faults("kill,corrupt-file");
 
-        assertThat(judged(named, Set.of("kill"), NOTHING_TO_DAMAGE).reason())
+        assertThat(judged(explicitFaults, Set.of("kill"), NOTHING_TO_CORRUPT).reason())
                 .startsWith("nemesis: corrupt-file was never injected: there is no snapshot yet; ");
-        assertThat(judged(named, Set.of("kill", "corrupt-file")).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(judged(named, Set.of("kill")).reason())
+        assertThat(judged(explicitFaults, Set.of("kill", "corrupt-file")).verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(judged(explicitFaults, Set.of("kill")).reason())
                 .contains("corrupt-file was never injected: the run was too short; increase --time-limit");
     }
 
     @Test
-    void aFaultThatNobodyNamedIsLeftOut() {
-        for (RunOptions choice : List.of(
+    void reportsValidWhenOptionalFaultIsSkipped() {
+        for (RunOptions options : List.of(
                 run(), run().faults("all"), run().faults("kill,corrupt-file").optionalFaults())) {
-            assertThat(judged(choice, Set.of("kill"), NOTHING_TO_DAMAGE).verdict())
+            assertThat(judged(options, Set.of("kill"), NOTHING_TO_CORRUPT).verdict())
                     .isEqualTo(Verdict.VALID);
         }
     }
 
     @Test
-    void aRunInWhichNoFaultHappenedAtAllIsUnknown() {
+    void reportsUnknownWhenNoFaultIsInjected() {
         assertThat(judged(run(), Set.of(), new Missed("kill", "kill@one", false, "the run ended first"))
                         .reason())
                 .startsWith("nemesis: no fault was injected: the run ended first; ");
@@ -54,10 +55,10 @@ class MissingFaultsTest {
     }
 
     @Test
-    void aFaultOfAPlanThatComesAfterTheEndIsMissing(@TempDir Path folder) throws IOException {
+    void reportsFaultScheduledAfterTimeLimit(@TempDir Path directory) throws IOException {
         String fault =
                 "{\"event\":\"planned\",\"id\":%d,\"at\":\"%ds\",\"hold\":\"1s\",\"fault\":\"kill\",\"variant\":\"one\",\"seed\":1}\n";
-        Path plan = Files.writeString(folder.resolve("plan.jsonl"), fault.formatted(1, 5) + fault.formatted(2, 40));
+        Path plan = Files.writeString(directory.resolve("plan.jsonl"), fault.formatted(1, 5) + fault.formatted(2, 40));
         RunOptions early = run().plan(plan);
 
         assertThat(judged(early, Set.of("kill")).reason())
@@ -72,15 +73,15 @@ class MissingFaultsTest {
     }
 
     /** Returns the result of a run without violations in which only these fault families were injected. */
-    private static CheckResult judged(RunOptions run, Set<String> happened, Missed... missed) {
+    private static CheckResult judged(RunOptions run, Set<String> injectedFamilies, Missed... missed) {
         NemesisSummary summary =
-                new NemesisSummary(3, 1, 1, 1, List.of(missed), happened, List.<Problem>of(), Map.of());
+                new NemesisSummary(3, 1, 1, 1, List.of(missed), injectedFamilies, List.<Problem>of(), Map.of());
         RunVerdict verdict = new RunVerdict();
         verdict.faults(summary, new FaultPlanning(run.build()).missing(summary));
-        return verdict.judge(List.of(new Content()), History.of(List.of()), Budget.ofDefaults());
+        return verdict.check(List.of(new AlwaysValid()), History.of(List.of()), Budget.ofDefaults());
     }
 
-    private record Content() implements Checker {
+    private record AlwaysValid() implements Checker {
         @Override
         public String name() {
             return "content";

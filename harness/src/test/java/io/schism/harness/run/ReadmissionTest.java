@@ -3,7 +3,7 @@ package io.schism.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.system.Readiness;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that a node whose removal took effect after the request timed out is re-added before the final checks. */
 @Timeout(600)
 class ReadmissionTest {
-    private static final Duration START = Duration.ofMinutes(3);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final Node REMOVED = new Node("n3");
 
     @TempDir
@@ -39,9 +39,9 @@ class ReadmissionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "ratis"})
-    void letsANodeInAgainThatWasRemovedByAForgottenRequest(String name) throws Exception {
+    void readdsNodeRemovedByTimedOutRequest(String name) throws Exception {
         if (name.equals("etcd")) {
-            Needs.etcd();
+            Requires.etcd();
         }
         RunConfiguration configuration = RunConfiguration.builder()
                 .system(name)
@@ -53,27 +53,27 @@ class ReadmissionTest {
         RunInfo info = RunFacts.of(configuration, system, 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         try (Environment environment = Environments.create(configuration, system, directory.path(), false, line -> {});
-                RunLog ledger = RunLog.open(directory, info)) {
+                RunLog log = RunLog.open(directory, info)) {
             environment.start(system);
-            Readiness.await(environment, system, START);
+            Readiness.await(environment, system, START_TIMEOUT);
             Controls controls = new FaultPlanning(configuration).controls(environment, system);
             MembershipControl membership = controls.get(Control.MEMBERSHIP);
             membership.remove(REMOVED);
             environment.processes().kill(REMOVED);
             environment.processes().start(REMOVED);
             assertThat(members(membership)).isNotEmpty().doesNotContain(REMOVED);
-            Duration soon = Duration.ofSeconds(5);
-            assertThatThrownBy(() -> Readiness.await(environment, system, soon))
+            Duration shortTimeout = Duration.ofSeconds(5);
+            assertThatThrownBy(() -> Readiness.await(environment, system, shortTimeout))
                     .isInstanceOf(EnvironmentException.class);
 
             Readmission.await(
                     controls,
-                    ledger,
+                    log,
                     () -> Readiness.await(
-                            environment, system, members(membership).contains(REMOVED) ? START : soon));
+                            environment, system, members(membership).contains(REMOVED) ? START_TIMEOUT : shortTimeout));
 
             assertThat(members(membership)).containsExactlyElementsOf(environment.nodes());
-            assertThat(ledger.history().operations())
+            assertThat(log.history().operations())
                     .filteredOn(operation -> operation.f().equals("membership"))
                     .extracting(operation -> String.valueOf(((Map<?, ?>) operation.value()).get("phase")))
                     .containsExactly("begun", "healed");
@@ -93,6 +93,6 @@ class ReadmissionTest {
                     }
                 },
                 Duration.ofMillis(100),
-                START);
+                START_TIMEOUT);
     }
 }

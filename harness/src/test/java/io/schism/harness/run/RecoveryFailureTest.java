@@ -46,7 +46,7 @@ class RecoveryFailureTest {
     }
 
     @Test
-    void claimsNoRestartWhereThereWasNone() {
+    void omitsRestartWhenNoFaultRestartedTheNode() {
         assertThat(RecoveryFailure.describe(Map.of("n2", "bye\n"), 3, true, List.of()))
                 .isEqualTo("n2 exited (n2: bye)");
         assertThat(RecoveryFailure.describe(Map.of("n1", ""), 1, false, List.of()))

@@ -11,7 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.model.NullRead;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -40,11 +40,11 @@ class ReportPageTest {
     private static @Nullable Browser browser;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void start() throws Exception {
-        Needs.program("chromium", "chromium");
+        Requires.program("chromium", "chromium");
         browser = new Browser();
     }
 
@@ -61,12 +61,14 @@ class ReportPageTest {
                 .nodes(1)
                 .faults("none")
                 .timeLimit(Duration.ofSeconds(3))
-                .runs(folder.resolve("runs")));
+                .runs(directory.resolve("runs")));
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
 
         open(outcome.directory().resolve("report.html"), 1280, false);
 
-        assertThat(browser().ask("document.querySelector('h1').textContent").asText())
+        assertThat(browser()
+                        .evaluate("document.querySelector('h1').textContent")
+                        .asText())
                 .isEqualTo("register on ratis");
         assertThat(count("[data-chart] .tick")).as("ticks of the charts").isGreaterThan(5);
         assertThat(count(".role.leader"))
@@ -75,7 +77,7 @@ class ReportPageTest {
     }
 
     @Test
-    void showsTheContradictionAtEveryWidth() throws IOException {
+    void showsTheViolationAtEveryWidth() throws IOException {
         for (Path page : List.of(staleRead(), cycle())) {
             for (int width : new int[] {400, 1280, 2560}) {
                 for (boolean dark : new boolean[] {false, true}) {
@@ -83,14 +85,14 @@ class ReportPageTest {
 
                     String where = page.getFileName() + " at " + width + (dark ? ", dark" : ", light");
                     assertThat(browser()
-                                    .ask("document.documentElement.scrollWidth")
+                                    .evaluate("document.documentElement.scrollWidth")
                                     .asInt())
                             .as("width of " + where)
                             .isLessThanOrEqualTo(width);
                     assertThat(count(".timeline .marked, .timeline .failing"))
                             .as("highlighted calls of " + where)
                             .isPositive();
-                    assertThat(browser().ask(HIDDEN).asInt())
+                    assertThat(browser().evaluate(HIDDEN).asInt())
                             .as("drawings of " + where + " that hide the highlighted call")
                             .isZero();
                 }
@@ -113,24 +115,24 @@ class ReportPageTest {
     @Test
     void zoomsAllChartsTogether() throws IOException {
         open(staleRead(), 1280, false);
-        browser().ask("page.axis.set(page.axis.fullRange)"); // the initial view may be zoomed to the violation
+        browser().evaluate("page.axis.set(page.axis.fullRange)"); // the initial view may be zoomed to the violation
         browser().until("document.getElementById('zoom').hidden");
         String ticks =
                 "[...document.querySelectorAll('[data-chart]')].map(chart => [...chart.querySelectorAll('.tick')]"
                         + ".map(tick => tick.textContent).filter(text => / s$/.test(text)).pop())";
-        String whole = browser().ask(ticks).toString();
+        String whole = browser().evaluate(ticks).toString();
 
         browser()
-                .ask(
+                .evaluate(
                         "document.querySelector('[data-chart=rate]').dispatchEvent(new KeyboardEvent('keydown', { key: '+' }))");
         browser().until("!document.getElementById('zoom').hidden");
-        String part = browser().ask(ticks).toString();
-        browser().ask("[...document.querySelectorAll('#zoom button')].pop().click()");
+        String part = browser().evaluate(ticks).toString();
+        browser().evaluate("[...document.querySelectorAll('#zoom button')].pop().click()");
         browser().until("document.getElementById('zoom').hidden");
 
         assertThat(part).isNotEqualTo(whole);
-        assertThat(browser().ask("new Set(" + ticks + ").size").asInt()).isEqualTo(1);
-        assertThat(browser().ask(ticks)).hasToString(whole);
+        assertThat(browser().evaluate("new Set(" + ticks + ").size").asInt()).isEqualTo(1);
+        assertThat(browser().evaluate(ticks)).hasToString(whole);
     }
 
     private static Browser browser() {
@@ -141,15 +143,15 @@ class ReportPageTest {
     }
 
     private static void open(Path page, int width, boolean dark) {
-        browser().look(width, dark);
-        browser().complaints();
+        browser().setViewport(width, dark);
+        browser().consoleErrors();
         browser().open(page);
-        assertThat(browser().complaints()).as("errors on the console").isEmpty();
+        assertThat(browser().consoleErrors()).as("errors on the console").isEmpty();
     }
 
     private static int count(String selector) {
         return browser()
-                .ask("document.querySelectorAll('" + selector + "').length")
+                .evaluate("document.querySelectorAll('" + selector + "').length")
                 .asInt();
     }
 
@@ -170,16 +172,16 @@ class ReportPageTest {
     /** Returns a run in which the second transaction misses an append that committed before it started. */
     private Path cycle() throws IOException {
         List<?> append = List.of(List.of("append", "x", 1L));
-        List<?> asked = List.of(Arrays.asList("r", "x", null));
+        List<?> read = List.of(Arrays.asList("r", "x", null));
         return page(
                 "cycle",
                 "list-append",
                 List.of(
                         operation(0, 0, 0, Type.INVOKE, "txn", append),
                         operation(1, 10 * MILLI, 0, Type.OK, "txn", append),
-                        operation(2, 20 * MILLI, 1, Type.INVOKE, "txn", asked),
+                        operation(2, 20 * MILLI, 1, Type.INVOKE, "txn", read),
                         operation(3, 30 * MILLI, 1, Type.OK, "txn", List.of(List.of("r", "x", List.of()))),
-                        operation(4, 9000 * MILLI, 2, Type.INVOKE, "txn", asked),
+                        operation(4, 9000 * MILLI, 2, Type.INVOKE, "txn", read),
                         operation(5, 9010 * MILLI, 2, Type.OK, "txn", List.of(List.of("r", "x", List.of(1L))))));
     }
 
@@ -221,6 +223,6 @@ class ReportPageTest {
                 List.of(),
                 List.of());
         RunRecord run = new RunRecord(info, history, List.of(partition), result, List.of(), List.of());
-        return Files.writeString(folder.resolve(name + ".html"), Report.html(run, "runs/" + name));
+        return Files.writeString(directory.resolve(name + ".html"), Report.html(run, "runs/" + name));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,27 +21,27 @@ class RestoredSnapshotTest {
     Path runs;
 
     @Test
-    void convictsEtcdPutBackToAnOldSnapshot() throws Exception {
-        Needs.etcd();
-        Needs.program("etcdctl", "etcd-client");
+    void detectsRestoredSnapshotInEtcd() throws Exception {
+        Requires.etcd();
+        Requires.program("etcdctl", "etcd-client");
 
-        convicts(run("etcd", "restore"));
+        assertDetected(run("etcd", "restore"));
     }
 
     /** Since etcd 3.6, a different tool restores snapshots. */
     @Test
-    void convictsTheNewestEtcdPutBackToAnOldSnapshot() throws Exception {
+    void detectsRestoredSnapshotInNewestEtcd() throws Exception {
         NeedsEtcd.version("3.7");
 
-        convicts(WholeRun.of(run("etcd", "restore", runs).program("3.7")));
+        assertDetected(WholeRun.of(run("etcd", "restore", runs).program("3.7")));
     }
 
     @Test
-    void convictsRaftPutBackToAnOldSnapshot() throws Exception {
-        convicts(run("ratis", "restore"));
+    void detectsRestoredSnapshotInRatis() throws Exception {
+        assertDetected(run("ratis", "restore"));
     }
 
-    private static void convicts(RunOutcome outcome) throws IOException {
+    private static void assertDetected(RunOutcome outcome) throws IOException {
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.INVALID);
         assertThat(outcome.result().parts())
                 .filteredOn(part -> part.checker().equals("set-full"))
@@ -54,7 +54,7 @@ class RestoredSnapshotTest {
     /** The control run, which takes a snapshot but does not restore it. */
     @Test
     void passesEtcdWhoseSnapshotIsOnlyTaken() throws Exception {
-        Needs.etcd();
+        Requires.etcd();
 
         RunOutcome outcome = run("etcd", "maintenance:snapshot");
 

@@ -3,8 +3,8 @@ package io.schism.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Launch;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
@@ -17,12 +17,15 @@ import org.junit.jupiter.api.Test;
 class RunFactsTest {
     @Test
     void recordsTheImageThatTheSystemChose() {
-        RunConfiguration open = RunConfiguration.builder().environment("docker").build();
-        RunConfiguration named =
+        RunConfiguration defaultImage =
+                RunConfiguration.builder().environment("docker").build();
+        RunConfiguration explicitImage =
                 RunConfiguration.builder().environment("docker").image("mine:1").build();
 
-        assertThat(RunFacts.of(open, new Published(), 1).configuration()).containsEntry("image", "published:1");
-        assertThat(RunFacts.of(named, new Published(), 1).configuration()).containsEntry("image", "mine:1");
+        assertThat(RunFacts.of(defaultImage, new Published(), 1).configuration())
+                .containsEntry("image", "published:1");
+        assertThat(RunFacts.of(explicitImage, new Published(), 1).configuration())
+                .containsEntry("image", "mine:1");
     }
 
     /** A stub system that selects its own image and is never started. */
@@ -43,7 +46,7 @@ class RunFactsTest {
         }
 
         @Override
-        public Launch launch(Site site, List<Site> all) {
+        public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
             throw new UnsupportedOperationException();
         }
 
@@ -58,7 +61,7 @@ class RunFactsTest {
         }
 
         @Override
-        public Set<Class<?>> abilities() {
+        public Set<Class<?>> capabilities() {
             return Set.of();
         }
     }

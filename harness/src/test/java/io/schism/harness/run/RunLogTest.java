@@ -6,7 +6,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Healed;
@@ -38,28 +38,32 @@ class RunLogTest {
     Path runs;
 
     @Test
-    void keepsFaultsSoThatTheyCanBeReadAndDoneAgain() {
+    void recordsFaultsForReadingAndReplay() {
         RunConfiguration configuration =
                 RunConfiguration.builder().nodes(3).seed(1).runs(runs).build();
         RunInfo info = RunFacts.of(configuration, Systems.named("ratis").create(), 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         History history;
-        try (RunLog ledger = RunLog.open(directory, info, () -> 0)) {
-            ledger.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned(KILL)));
-            ledger.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
-            ledger.fault(new FaultEvent(
+        try (RunLog log = RunLog.open(directory, info, () -> 0)) {
+            log.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned(KILL)));
+            log.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
+            log.fault(new FaultEvent(
                     KILL,
                     20,
                     "kill n2",
                     N2,
                     new Begun(Duration.ofMillis(3), Duration.ZERO, Map.of("n2", "running"), Impact.down(N2))));
-            ledger.fault(new FaultEvent(
-                    KILL, 30, "kill n2", N2, new FaultEvent.Evidence(new Proof(true, "pid 7 is gone", Map.of()))));
-            ledger.fault(new FaultEvent(KILL, 40, "kill n2", N2, new Healed(Duration.ofMillis(8), 2)));
-            ledger.fault(new FaultEvent(PAUSE, 50, "pause@one", List.of(), new Skipped("the run ended first")));
-            ledger.fault(new FaultEvent(
+            log.fault(new FaultEvent(
+                    KILL,
+                    30,
+                    "kill n2",
+                    N2,
+                    new FaultEvent.Evidence(new Verification(true, "pid 7 is gone", Map.of()))));
+            log.fault(new FaultEvent(KILL, 40, "kill n2", N2, new Healed(Duration.ofMillis(8), 2)));
+            log.fault(new FaultEvent(PAUSE, 50, "pause@one", List.of(), new Skipped("the run ended first")));
+            log.fault(new FaultEvent(
                     PAUSE, 60, "pause@one", List.of(), new Problem(2, Problem.Kind.NOT_INJECTED, "no such process")));
-            history = ledger.history();
+            history = log.history();
         }
 
         assertThat(PlanFile.read(directory.faultsFile())).isEqualTo(new Plan(List.of(KILL, PAUSE)));

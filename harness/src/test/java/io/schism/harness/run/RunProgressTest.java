@@ -17,22 +17,22 @@ import org.junit.jupiter.api.Test;
 
 class RunProgressTest {
     @Test
-    void namesTheFaultsThatHaveBegunAndAreNotHealed() {
+    void listsActiveFaults() {
         RunProgress progress = new RunProgress();
-        List<FaultEvent> passedOn = new ArrayList<>();
-        Consumer<FaultEvent> events = progress.noting(passedOn::add);
+        List<FaultEvent> forwardedEvents = new ArrayList<>();
+        Consumer<FaultEvent> events = progress.tracking(forwardedEvents::add);
 
-        events.accept(event(1, "pause n1", new Planned(PlannedFault.USUAL)));
+        events.accept(event(1, "pause n1", new Planned(PlannedFault.DEFAULTS)));
         events.accept(event(2, "kill n2", new Begun(Duration.ZERO, Duration.ZERO, Map.of(), Impact.on(List.of()))));
         events.accept(event(1, "pause n1", new Begun(Duration.ZERO, Duration.ZERO, Map.of(), Impact.on(List.of()))));
         assertThat(progress.faults()).containsExactly("pause n1", "kill n2");
 
         events.accept(event(2, "kill n2", new Healed(Duration.ZERO, 1)));
         assertThat(progress.faults()).containsExactly("pause n1");
-        assertThat(passedOn).hasSize(4);
+        assertThat(forwardedEvents).hasSize(4);
     }
 
-    private static FaultEvent event(int id, String name, FaultEvent.What what) {
+    private static FaultEvent event(int id, String name, FaultEvent.Details what) {
         PlannedFault planned = new PlannedFault(id, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
         return new FaultEvent(planned, 0, name, List.of(), what);
     }

@@ -13,7 +13,7 @@ import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
-import io.schism.workloads.lease.CalmLease;
+import io.schism.workloads.lease.FaultAwareLeaseChecker;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ class StallTest {
     }
 
     @Test
-    void excusesAKeyThatOutlivedItsLease() {
+    void acceptsLateLeaseExpiryDuringStall() {
         History history = readAfterStall(2_000, true);
         History withoutStall = History.of(history.operations().stream()
                 .filter(operation -> operation.ofClient())
@@ -91,7 +91,7 @@ class StallTest {
     }
 
     @Test
-    void doesNotExcuseAKeyThatExpiredEarly() {
+    void reportsEarlyLeaseExpiryDespiteStall() {
         assertThat(verdict(readAfterStall(60_000, false))).isEqualTo(Verdict.INVALID);
     }
 
@@ -107,6 +107,6 @@ class StallTest {
     }
 
     private static Verdict verdict(History history) {
-        return new CalmLease().check(history, Budget.ofDefaults()).verdict();
+        return new FaultAwareLeaseChecker().check(history, Budget.ofDefaults()).verdict();
     }
 }

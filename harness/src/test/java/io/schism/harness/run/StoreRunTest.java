@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.harness.Needs;
-import io.schism.nemesis.run.Aim;
-import io.schism.results.cluster.Exposures;
+import io.schism.harness.Requires;
+import io.schism.nemesis.run.FaultScenario;
+import io.schism.results.cluster.CoverageChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the store workload on real clusters: linearizable configurations pass, and weaker ones are detected. */
 @Timeout(600)
 class StoreRunTest {
-    private static final int MOST_RUNS = 4;
+    private static final int MAX_RUNS = 4;
 
     @TempDir
     Path runs;
@@ -31,7 +31,7 @@ class StoreRunTest {
     @ValueSource(strings = {"ratis", "etcd"})
     void passesHealthyClusters(String system) {
         if (system.equals("etcd")) {
-            Needs.etcd();
+            Requires.etcd();
         }
         CheckResult replay = replay(store(system).faults("none").timeLimit(Duration.ofSeconds(6)));
 
@@ -42,23 +42,24 @@ class StoreRunTest {
     /** No fault is needed, because the harness delays one node at a time. */
     @ParameterizedTest
     @CsvSource({"ratis, stale", "etcd, serializable"})
-    void convictsNodesThatAnswerFromTheirOwnCopy(String system, String read) {
+    void detectsStaleLocalReads(String system, String read) {
         if (system.equals("etcd")) {
-            Needs.etcd();
+            Requires.etcd();
         }
-        convicts(store(system).settings(Map.of("read", read)).faults("none").timeLimit(Duration.ofSeconds(8)));
+        assertDetected(
+                store(system).settings(Map.of("read", read)).faults("none").timeLimit(Duration.ofSeconds(8)));
     }
 
     @Test
-    void convictsRaftWithItsOwnDefaultReads() {
-        convicts(store("ratis")
+    void detectsStaleDefaultReadsInRatis() {
+        assertDetected(store("ratis")
                 .settings(Map.of("read", "default", "election-timeout", "2s"))
                 .plan(Path.of("builtin:drop-inbound-then-partition-leader"))
                 .timeLimit(Duration.ofSeconds(23)));
     }
 
     @Test
-    void aimsByDefaultAndLeavesAPlanThatCanBeRepeated() {
+    void usesTargetedFaultsByDefaultAndRecordsReplayablePlan() {
         RunOutcome outcome = WholeRun.of(
                 store("ratis").settings(Map.of("read", "logged")).seed(1).timeLimit(Duration.ofSeconds(10)));
 
@@ -68,12 +69,14 @@ class StoreRunTest {
         assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
                 .isNotEmpty()
                 .hasSameSizeAs(outcome.record().faults());
-        assertThat(Exposures.counted(outcome.result()).keySet())
-                .containsAll(Stream.of(Aim.values()).map(Aim::coverage).toList());
+        assertThat(CoverageChecker.counts(outcome.result()).keySet())
+                .containsAll(Stream.of(FaultScenario.values())
+                        .map(FaultScenario::coverage)
+                        .toList());
     }
 
     @Test
-    void drawsFaultsWhenAnOptionSaysHow() {
+    void usesRandomFaultsWhenAnOptionConfiguresThem() {
         RunOptions paced = store("ratis").faultInterval(Duration.ofSeconds(2));
 
         assertThat(paced.build().faults()).isEqualTo("partition,kill,pause");
@@ -81,7 +84,7 @@ class StoreRunTest {
     }
 
     @Test
-    void aimedRunsKeepTheSettingsThatWereGiven() {
+    void keepsExplicitSettingsInTargetedRuns() {
         assertThat(store("etcd")
                         .settings(Map.of("snapshot-threshold", "7"))
                         .build()
@@ -91,21 +94,21 @@ class StoreRunTest {
     }
 
     @Test
-    void refusesAFolderThatRatisWouldTakeForTwo() {
+    void rejectsRatisDirectoryContainingComma() {
         assertThatThrownBy(() -> replay(store("ratis").runs(runs.resolve("a,b")).faults("none")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the path contains a comma");
     }
 
-    private static void convicts(RunOptions broken) {
-        for (int seed = 1; seed <= MOST_RUNS; seed++) {
-            CheckResult replay = replay(broken.seed(seed));
+    private static void assertDetected(RunOptions options) {
+        for (int seed = 1; seed <= MAX_RUNS; seed++) {
+            CheckResult replay = replay(options.seed(seed));
             if (replay.verdict() == Verdict.INVALID) {
                 assertThat(replay.evidence().get(0).title()).isEqualTo("stale-read");
                 return;
             }
         }
-        throw new AssertionError("the seeded bug was not detected in " + MOST_RUNS + " runs");
+        throw new AssertionError("the seeded bug was not detected in " + MAX_RUNS + " runs");
     }
 
     private RunOptions store(String system) {

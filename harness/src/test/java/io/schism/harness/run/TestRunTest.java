@@ -22,7 +22,7 @@ class TestRunTest {
     Path runs;
 
     @Test
-    void judgesWhatWasRecordedWhenTheHarnessFails() {
+    void checksRecordedHistoryWhenHarnessFails() {
         RunOutcome outcome = run(failingAt("running"));
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
@@ -35,7 +35,7 @@ class TestRunTest {
     }
 
     @Test
-    void leavesNoDirectoryOfWhatCannotBegin() {
+    void leavesNoDirectoryWhenRunCannotStart() {
         assertThatThrownBy(() -> run(failingAt("starting"))).isSameAs(FAILURE);
 
         assertThat(runs.resolve("register"))
@@ -46,7 +46,7 @@ class TestRunTest {
 
     /** An interrupted call may throw any exception. */
     @Test
-    void saysThatItWasStoppedWhateverFailedThen() {
+    void reportsStopInsteadOfResultingException() {
         AtomicReference<TestRun> run = new AtomicReference<>();
         run.set(new TestRun(configuration(), line -> {
             if (line.startsWith("starting")) {
@@ -61,7 +61,7 @@ class TestRunTest {
     }
 
     @Test
-    void aRunThatIsStoppedEarlyIsUnknown() {
+    void reportsUnknownWhenStoppedEarly() {
         AtomicReference<TestRun> run = new AtomicReference<>();
         run.set(new TestRun(configuration(), line -> {
             if (line.startsWith("running")) {
@@ -77,16 +77,16 @@ class TestRunTest {
                 .endsWith(" of 2.00 s");
     }
 
-    private static Consumer<String> failingAt(String beginning) {
+    private static Consumer<String> failingAt(String prefix) {
         return line -> {
-            if (line.startsWith(beginning)) {
+            if (line.startsWith(prefix)) {
                 throw FAILURE;
             }
         };
     }
 
-    private RunOutcome run(Consumer<String> narrator) {
-        return new TestRun(configuration(), narrator).execute();
+    private RunOutcome run(Consumer<String> progress) {
+        return new TestRun(configuration(), progress).execute();
     }
 
     private RunConfiguration configuration() {

@@ -6,7 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.target.Node;
@@ -25,10 +25,10 @@ class UnsavedWritesTest {
     private final UnsavedWrites unsaved = new UnsavedWrites();
 
     @Test
-    void convictsAWriteThatWasAcknowledgedWithoutAnySync() {
+    void detectsWriteAcknowledgedWithoutFsync() {
         powerFails(400, NODES, 7);
 
-        assertThat(judged("put", 150, 200, Type.OK).orElseThrow().reason())
+        assertThat(check("put", 150, 200, Type.OK).orElseThrow().reason())
                 .contains("while fsync was blocked on all nodes");
     }
 
@@ -39,47 +39,47 @@ class UnsavedWritesTest {
         "put, 150, 200, INFO",
         "delete, 150, 200, OK" // there may have been nothing to delete
     })
-    void convictsNoWriteThatMayBeSafe(String f, long sent, long ended, Type outcome) {
+    void acceptsWriteThatMayBeDurable(String f, long invokedAt, long completedAt, Type outcome) {
         powerFails(400, NODES, 7);
         powerFails(500, NODES, 7); // the fault is verified a second time
 
-        assertThat(judged(f, sent, ended, outcome)).isEmpty();
+        assertThat(check(f, invokedAt, completedAt, outcome)).isEmpty();
     }
 
     @Test
-    void aNodeThatKeptItsPowerMayHaveTheWrite() {
+    void acceptsWriteWhenOneNodeKeptPower() {
         powerFails(400, NODES.subList(0, 1), 7);
 
-        assertThat(judged("put", 150, 200, Type.OK)).isEmpty();
+        assertThat(check("put", 150, 200, Type.OK)).isEmpty();
     }
 
     @Test
-    void aNodeThatWasAddedMayHaveTheWrite() {
+    void acceptsWriteWhenNodeWasAdded() {
         PlannedFault grow = new PlannedFault(2, Duration.ZERO, Duration.ZERO, "membership", "grow", 0, Map.of());
-        unsaved.note(new FaultEvent(grow, 0, "grow", List.of(), new FaultEvent.Planned(grow)));
+        unsaved.record(new FaultEvent(grow, 0, "grow", List.of(), new FaultEvent.Planned(grow)));
         powerFails(400, NODES, 7);
 
-        assertThat(judged("put", 150, 200, Type.OK)).isEmpty();
+        assertThat(check("put", 150, 200, Type.OK)).isEmpty();
     }
 
     @Test
-    void aNodeThatLostNothingMayKeepItsDataElsewhere() {
+    void acceptsWriteWhenOneNodeLostNoBytes() {
         powerFails(400, NODES, 0);
 
-        assertThat(judged("put", 150, 200, Type.OK)).isEmpty();
+        assertThat(check("put", 150, 200, Type.OK)).isEmpty();
     }
 
-    private void powerFails(long proved, List<Node> nodes, long lostByN2) {
-        Map<String, Object> measures = Map.of("n1", 7L, "n2", lostByN2, Proof.UNSYNCED_FOR, proved - 100);
-        unsaved.note(new FaultEvent(
-                PlannedFault.USUAL, proved, "power", nodes, new FaultEvent.Evidence(true, "", measures)));
+    private void powerFails(long verifiedAt, List<Node> nodes, long lostByN2) {
+        Map<String, Object> measures = Map.of("n1", 7L, "n2", lostByN2, Verification.UNSYNCED_FOR, verifiedAt - 100);
+        unsaved.record(new FaultEvent(
+                PlannedFault.DEFAULTS, verifiedAt, "power", nodes, new FaultEvent.Evidence(true, "", measures)));
     }
 
-    private Optional<CheckResult> judged(String f, long sent, long ended, Type outcome) {
-        return unsaved.in(
+    private Optional<CheckResult> check(String f, long invokedAt, long completedAt, Type outcome) {
+        return unsaved.findViolation(
                 History.of(List.of(
-                        new Operation(0, sent, 0, Type.INVOKE, f, null, 1L, null),
-                        new Operation(1, ended, 0, outcome, f, null, 1L, null))),
+                        new Operation(0, invokedAt, 0, Type.INVOKE, f, null, 1L, null),
+                        new Operation(1, completedAt, 0, outcome, f, null, 1L, null))),
                 NODES);
     }
 }

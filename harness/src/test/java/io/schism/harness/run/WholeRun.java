@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Executes end-to-end runs for tests. */
 final class WholeRun {
-    private static final int MOST = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private WholeRun() {}
 
@@ -22,7 +22,7 @@ final class WholeRun {
      */
     static RunOutcome of(RunOptions configuration) {
         RunOutcome outcome = once(configuration);
-        for (int made = 1; made < MOST && testedTooLittle(outcome); made++) {
+        for (int attempt = 1; attempt < MAX_ATTEMPTS && testedTooLittle(outcome); attempt++) {
             outcome = once(configuration);
         }
         return outcome;
@@ -38,12 +38,12 @@ final class WholeRun {
     }
 
     private static boolean testedTooLittle(RunOutcome outcome) {
-        List<String> doubtful = outcome.result().parts().stream()
+        List<String> nonValidCheckers = outcome.result().parts().stream()
                 .filter(part -> part.verdict() != Verdict.VALID)
                 .map(CheckResult::checker)
                 .toList();
-        return !doubtful.isEmpty()
-                && List.of("statistics", "recovery", "availability", "liveness").containsAll(doubtful)
+        return !nonValidCheckers.isEmpty()
+                && List.of("statistics", "recovery", "availability", "liveness").containsAll(nonValidCheckers)
                 && outcome.result().verdict() == Verdict.UNKNOWN;
     }
 

@@ -28,25 +28,25 @@ import org.opentest4j.TestAbortedException;
 public final class SharedCluster<E extends Environment>
         implements BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
     /** Timeout for nodes to start, elect a leader and recover on a busy machine. */
-    public static final Duration READY = Duration.ofMinutes(3);
+    public static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
-    private final Supplier<? extends TestedSystem> systems;
-    private final Function<Path, E> environments;
+    private final Supplier<? extends TestedSystem> systemFactory;
+    private final Function<Path, E> environmentFactory;
 
     private TestedSystem system;
     private E environment;
     private Path directory;
-    private boolean refusesToStart;
+    private boolean startFailed;
 
     /**
      * Creates the extension without starting a cluster.
      *
-     * @param systems creates the system; may abort the test
-     * @param environments creates the environment in a temporary directory
+     * @param systemFactory creates the system; may abort the test
+     * @param environmentFactory creates the environment in a temporary directory
      */
-    public SharedCluster(Supplier<? extends TestedSystem> systems, Function<Path, E> environments) {
-        this.systems = systems;
-        this.environments = environments;
+    public SharedCluster(Supplier<? extends TestedSystem> systemFactory, Function<Path, E> environmentFactory) {
+        this.systemFactory = systemFactory;
+        this.environmentFactory = environmentFactory;
     }
 
     public TestedSystem system() {
@@ -64,7 +64,7 @@ public final class SharedCluster<E extends Environment>
 
     /** Waits until every node is healthy and returns the leader. */
     public Node awaitReady() {
-        return Readiness.await(environment(), system(), READY);
+        return Readiness.await(environment(), system(), READY_TIMEOUT);
     }
 
     @Override
@@ -72,14 +72,14 @@ public final class SharedCluster<E extends Environment>
         if (environment != null) {
             return;
         }
-        if (refusesToStart) {
+        if (startFailed) {
             throw new TestAbortedException("the shared cluster failed to start; see the first failed test");
         }
-        system = systems.get();
+        system = systemFactory.get();
         removeDirectory();
         directory = Files.createTempDirectory("schism-cluster-");
         try {
-            environment = environments.apply(directory);
+            environment = environmentFactory.apply(directory);
             system.prepare(directory);
             environment.start(system);
             awaitReady();
@@ -87,7 +87,7 @@ public final class SharedCluster<E extends Environment>
             close();
             throw skipped;
         } catch (RuntimeException | Error e) {
-            refusesToStart = true;
+            startFailed = true;
             close();
             throw e;
         }

@@ -9,10 +9,10 @@ import io.schism.nemesis.network.NetworkFaults;
 import io.schism.nemesis.operator.OperatorFaults;
 import io.schism.nemesis.process.ProcessFaults;
 import io.schism.nemesis.schedule.Aliases;
+import io.schism.nemesis.schedule.AvailableFaults;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Profile;
-import io.schism.nemesis.schedule.Repertoire;
 import io.schism.nemesis.target.Control;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -119,8 +119,9 @@ public final class FaultCatalog {
      * @param keepQuorum whether to exclude faults that target a majority
      * @throws IllegalArgumentException if a fault that was requested by name is unsupported
      */
-    public Repertoire repertoire(FaultSelection selection, Controls controls, Profile profile, boolean keepQuorum) {
-        return new RepertoireBuilder(this, selection, controls, profile, keepQuorum).build();
+    public AvailableFaults availableFaults(
+            FaultSelection selection, Controls controls, Intensity profile, boolean keepQuorum) {
+        return new AvailableFaultsBuilder(this, selection, controls, profile, keepQuorum).build();
     }
 
     /**
@@ -142,7 +143,7 @@ public final class FaultCatalog {
     public void check(Plan plan, Controls controls) {
         check(plan);
         for (PlannedFault fault : plan.faults()) {
-            variant(fault.fault(), fault.variant()).refusal(controls).ifPresent(reason -> {
+            variant(fault.fault(), fault.variant()).unsupportedReason(controls).ifPresent(reason -> {
                 throw new IllegalArgumentException("fault " + fault.label() + " is not supported here: " + reason);
             });
         }

@@ -30,12 +30,12 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     public static final FaultSelection NONE = new FaultSelection(List.of(), false, Set.of(), Set.of());
 
     /** Returns a copy restricted to the given targets. With an empty set, the intensity decides. */
-    public FaultSelection hitting(Set<Target> only) {
+    public FaultSelection withTargets(Set<Target> only) {
         return new FaultSelection(items, everything, only, onlyNamed);
     }
 
     /** Returns a copy in which the given variants run only if named. */
-    public FaultSelection leavingOut(Set<String> unlessNamed) {
+    public FaultSelection withOnlyNamed(Set<String> unlessNamed) {
         return new FaultSelection(items, everything, targets, unlessNamed);
     }
 
@@ -50,7 +50,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         @Override
         public String toString() {
             return FaultLabel.of(fault, variant.orElse(""))
-                    + target.map(whom -> "@" + whom.word()).orElse("");
+                    + target.map(selected -> "@" + selected.id()).orElse("");
         }
     }
 
@@ -59,24 +59,24 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
      * exclusions: {@code all,-corrupt-file}.
      */
     static FaultSelection parse(FaultCatalog catalog, String list) {
-        List<String> words = List.of(list.strip().split("\\s*,\\s*", -1));
-        if (words.contains("none") || words.contains("all")) {
-            return noneOrAll(catalog, list, words);
+        List<String> tokens = List.of(list.strip().split("\\s*,\\s*", -1));
+        if (tokens.contains("none") || tokens.contains("all")) {
+            return noneOrAll(catalog, list, tokens);
         }
         Set<Item> items = new LinkedHashSet<>();
-        for (String word : words) {
-            if (word.isEmpty()) {
+        for (String token : tokens) {
+            if (token.isEmpty()) {
                 throw new IllegalArgumentException("faults (" + list
                         + ") has an empty item; use none, all or a list such as partition,kill,pause");
             }
-            items.add(item(catalog, word));
+            items.add(item(catalog, token));
         }
         return new FaultSelection(List.copyOf(items), false, Set.of(), Set.of());
     }
 
-    private static FaultSelection noneOrAll(FaultCatalog catalog, String list, List<String> words) {
-        boolean everything = words.contains("all");
-        if (words.size() > 1 && !(everything && words.stream().allMatch(FaultSelection::allOrWithout))) {
+    private static FaultSelection noneOrAll(FaultCatalog catalog, String list, List<String> tokens) {
+        boolean everything = tokens.contains("all");
+        if (tokens.size() > 1 && !(everything && tokens.stream().allMatch(FaultSelection::isAllOrExclusion))) {
             throw new IllegalArgumentException("faults (" + list + ") mixes " + (everything ? "all" : "none")
                     + " with other faults; "
                     + (everything ? "all accepts only exclusions, such as all,-corrupt-file" : "use none alone"));
@@ -84,29 +84,29 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         if (!everything) {
             return NONE;
         }
-        Set<String> without = words.stream()
-                .filter(word -> word.startsWith("-"))
-                .map(word -> catalog.family(word.substring(1)).name())
+        Set<String> excluded = tokens.stream()
+                .filter(token -> token.startsWith("-"))
+                .map(token -> catalog.family(token.substring(1)).name())
                 .collect(Collectors.toSet());
         List<Item> every = catalog.families().stream()
-                .filter(family -> !without.contains(family.name()))
+                .filter(family -> !excluded.contains(family.name()))
                 .map(family -> new Item(family.name(), Optional.empty(), Optional.empty()))
                 .toList();
         return new FaultSelection(every, true, Set.of(), Set.of());
     }
 
-    private static boolean allOrWithout(String word) {
-        return word.equals("all") || word.startsWith("-");
+    private static boolean isAllOrExclusion(String token) {
+        return token.equals("all") || token.startsWith("-");
     }
 
     /** Resolves {@code family@target} to the variant named after the target, or else to all variants that accept it. */
     private static Item targeted(FaultFamily family, Target target) {
-        if (family.variant(target.word()).isPresent()) {
-            return new Item(family.name(), Optional.of(target.word()), Optional.empty());
+        if (family.variant(target.id()).isPresent()) {
+            return new Item(family.name(), Optional.of(target.id()), Optional.empty());
         }
         if (family.variants().stream().noneMatch(variant -> variant.targets().contains(target))) {
             throw new IllegalArgumentException(
-                    "fault " + family.name() + " does not support the target " + target.word() + "; use one of "
+                    "fault " + family.name() + " does not support the target " + target.id() + "; use one of "
                             + family.variants().stream()
                                     .map(variant -> FaultLabel.of(family.name(), variant.name()))
                                     .collect(Collectors.joining(", ")));
@@ -114,21 +114,21 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         return new Item(family.name(), Optional.empty(), Optional.of(target));
     }
 
-    private static Item item(FaultCatalog catalog, String word) {
-        int at = word.indexOf('@');
-        Optional<Target> target = at < 0 ? Optional.empty() : Optional.of(Target.parse(word.substring(at + 1)));
-        String what = at < 0 ? word : word.substring(0, at);
-        int colon = what.indexOf(':');
+    private static Item item(FaultCatalog catalog, String token) {
+        int at = token.indexOf('@');
+        Optional<Target> target = at < 0 ? Optional.empty() : Optional.of(Target.parse(token.substring(at + 1)));
+        String name = at < 0 ? token : token.substring(0, at);
+        int colon = name.indexOf(':');
         if (colon < 0) {
-            FaultFamily family = catalog.family(what);
+            FaultFamily family = catalog.family(name);
             return target.map(nodes -> targeted(family, nodes))
                     .orElseGet(() -> new Item(family.name(), Optional.empty(), Optional.empty()));
         }
-        FaultVariant variant = catalog.variant(what.substring(0, colon), what.substring(colon + 1));
+        FaultVariant variant = catalog.variant(name.substring(0, colon), name.substring(colon + 1));
         if (target.isPresent() && variant.targets().isEmpty()) {
-            throw new IllegalArgumentException("fault (" + word + ") already has a target in its variant; remove @"
-                    + target.get().word());
+            throw new IllegalArgumentException("fault (" + token + ") already has a target in its variant; remove @"
+                    + target.get().id());
         }
-        return new Item(what.substring(0, colon), Optional.of(variant.name()), target);
+        return new Item(name.substring(0, colon), Optional.of(variant.name()), target);
     }
 }

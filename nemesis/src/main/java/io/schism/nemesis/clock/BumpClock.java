@@ -1,7 +1,7 @@
 package io.schism.nemesis.clock;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
@@ -27,14 +27,14 @@ import java.util.List;
 record BumpClock(List<Node> nodes, Duration offset, Controls controls) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Sets the wall clock forward or back.")
-                .provedBy(ClockFaults.EVIDENCE)
-                .needs(Control.CLOCKS, ClockControl::refusal)
+                .verifiedBy(ClockFaults.EVIDENCE)
+                .needs(Control.CLOCKS, ClockControl::unsupportedReason)
                 .parameters(ClockFaults.OFFSET)
                 .targets(Target.values())
                 .named(
                         "bump",
                         (planned, nodes, controls, random) -> new BumpClock(
-                                nodes, planned.get(ClockFaults.OFFSET, ClockFaults.drawnOffset(random)), controls));
+                                nodes, planned.get(ClockFaults.OFFSET, ClockFaults.randomOffset(random)), controls));
     }
 
     @Override
@@ -48,11 +48,12 @@ record BumpClock(List<Node> nodes, Duration offset, Controls controls) implement
     }
 
     @Override
-    public Healing inject() {
-        PerNode<SharedClocks.Hold> held =
+    public ActiveFault inject() {
+        PerNode<SharedClocks.Hold> holds =
                 PerNode.of(nodes, node -> controls.clocks().hold(node, new Skew(offset, 0), Skew.NONE));
         ClockReadings readings = ClockReadings.of("clock", nodes, controls.processes());
-        return Healing.of(
-                () -> readings.prove(node -> held.on(node).wallSeen(), node -> offset.dividedBy(2)), held::close);
+        return ActiveFault.of(
+                () -> readings.verify(node -> holds.on(node).measuredWallOffset(), node -> offset.dividedBy(2)),
+                holds::close);
     }
 }

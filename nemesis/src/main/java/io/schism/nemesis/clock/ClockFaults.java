@@ -40,7 +40,7 @@ public final class ClockFaults {
     /**
      * Returns a random offset of ±1.5^n ms with n between 6 and 31, so log-uniform from 11 ms to 288 s, as in Jepsen.
      */
-    static Duration drawnOffset(Random random) {
+    static Duration randomOffset(Random random) {
         double exponent = SMALLEST_EXPONENT + random.nextDouble() * (LARGEST_EXPONENT - SMALLEST_EXPONENT);
         Duration size = Duration.ofMillis(Math.round(Math.pow(1.5, exponent)));
         return random.nextBoolean() ? size : size.negated();

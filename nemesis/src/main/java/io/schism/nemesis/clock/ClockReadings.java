@@ -1,6 +1,6 @@
 package io.schism.nemesis.clock;
 
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Readings;
 import io.schism.nemesis.family.Readings.Reading;
 import io.schism.nemesis.family.SharedProcesses;
@@ -20,17 +20,17 @@ final class ClockReadings {
     /**
      * The smallest significant offset. A reading compares two clocks sequentially, so less could be measurement delay.
      */
-    private static final Duration SMALLEST = Duration.ofMillis(5);
+    private static final Duration MIN_OFFSET = Duration.ofMillis(5);
 
-    private final String which;
+    private final String clockName;
     private final List<Node> nodes;
     private final SharedProcesses processes;
-    private final boolean flickers;
-    private final Map<Node, Duration> seen = new LinkedHashMap<>();
+    private final boolean keepLargest;
+    private final Map<Node, Duration> offsets = new LinkedHashMap<>();
 
-    private ClockReadings(boolean flickers, String which, List<Node> nodes, SharedProcesses processes) {
-        this.flickers = flickers;
-        this.which = which;
+    private ClockReadings(boolean keepLargest, String clockName, List<Node> nodes, SharedProcesses processes) {
+        this.keepLargest = keepLargest;
+        this.clockName = clockName;
         this.nodes = nodes;
         this.processes = processes;
     }
@@ -38,38 +38,41 @@ final class ClockReadings {
     /**
      * Creates readings for a steady skew, where the latest reading counts. {@code which} names the clock in messages.
      */
-    static ClockReadings of(String which, List<Node> nodes, SharedProcesses processes) {
-        return new ClockReadings(false, which, nodes, processes);
+    static ClockReadings of(String clockName, List<Node> nodes, SharedProcesses processes) {
+        return new ClockReadings(false, clockName, nodes, processes);
     }
 
     /** Creates readings for an intermittent skew, where the largest reading counts. */
-    static ClockReadings flickering(String which, List<Node> nodes, SharedProcesses processes) {
-        return new ClockReadings(true, which, nodes, processes);
+    static ClockReadings intermittent(String clockName, List<Node> nodes, SharedProcesses processes) {
+        return new ClockReadings(true, clockName, nodes, processes);
     }
 
     /**
      * Reads every node's clock.
      *
-     * @param share returns the measured offset that is due to this fault
-     * @param least returns the minimum absolute offset that verifies the fault
+     * @param measuredOffset returns the measured offset that is due to this fault
+     * @param threshold returns the minimum absolute offset that verifies the fault
      */
-    Proof prove(Function<Node, Duration> share, Function<Node, Duration> least) {
+    Verification verify(Function<Node, Duration> measuredOffset, Function<Node, Duration> threshold) {
         return Readings.ofRunning(
-                nodes, processes, node -> read(node, share, least.apply(node).abs()));
+                nodes,
+                processes,
+                node -> read(node, measuredOffset, threshold.apply(node).abs()));
     }
 
-    private Reading read(Node node, Function<Node, Duration> share, Duration least) {
+    private Reading read(Node node, Function<Node, Duration> measuredOffset, Duration threshold) {
         if (processes.state(node) != State.DEAD) {
-            seen.merge(
+            offsets.merge(
                     node,
-                    share.apply(node),
-                    (old, young) -> flickers && young.abs().compareTo(old.abs()) <= 0 ? old : young);
+                    measuredOffset.apply(node),
+                    (previous, latest) ->
+                            keepLargest && latest.abs().compareTo(previous.abs()) <= 0 ? previous : latest);
         }
-        Duration ahead = seen.getOrDefault(node, Duration.ZERO);
+        Duration offset = offsets.getOrDefault(node, Duration.ZERO);
         return new Reading(
-                ahead.abs().compareTo(SMALLEST) >= 0 && ahead.abs().compareTo(least) >= 0,
-                which + " of " + node + " is " + ahead.abs().toMillis() + " ms "
-                        + (ahead.isNegative() ? "behind" : "ahead"),
-                ahead.toNanos());
+                offset.abs().compareTo(MIN_OFFSET) >= 0 && offset.abs().compareTo(threshold) >= 0,
+                clockName + " of " + node + " is " + offset.abs().toMillis() + " ms "
+                        + (offset.isNegative() ? "behind" : "ahead"),
+                offset.toNanos());
     }
 }

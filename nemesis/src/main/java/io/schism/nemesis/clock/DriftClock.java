@@ -1,14 +1,14 @@
 package io.schism.nemesis.clock;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedClocks;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClockControl.Skew;
@@ -36,9 +36,9 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
 
     static FaultVariant ofWallClock() {
         return FaultVariant.of("Makes the wall clock run too fast or too slow.")
-                .provedBy(ClockFaults.EVIDENCE)
-                .from(Profile.NIGHTLY)
-                .needs(Control.CLOCKS, ClockControl::refusal)
+                .verifiedBy(ClockFaults.EVIDENCE)
+                .minIntensity(Intensity.MEDIUM)
+                .needs(Control.CLOCKS, ClockControl::unsupportedReason)
                 .parameters(DRIFT)
                 .targets(Target.values())
                 .named("drift", create(false));
@@ -46,9 +46,9 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
 
     static FaultVariant ofMonotonicClock() {
         return FaultVariant.of("Makes the monotonic clock run too fast or too slow.")
-                .provedBy(ClockFaults.EVIDENCE)
-                .from(Profile.NIGHTLY)
-                .needs(Control.CLOCKS, clocks -> clocks.refusal().or(clocks::monotonicRefusal))
+                .verifiedBy(ClockFaults.EVIDENCE)
+                .minIntensity(Intensity.MEDIUM)
+                .needs(Control.CLOCKS, clocks -> clocks.unsupportedReason().or(clocks::monotonicUnsupportedReason))
                 .parameters(DRIFT)
                 .targets(Target.values())
                 .named("monotonic-drift", create(true));
@@ -56,13 +56,13 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
 
     private static FaultVariant.Factory create(boolean monotonic) {
         return (planned, nodes, controls, random) ->
-                new DriftClock(monotonic, nodes, planned.get(DRIFT, drawn(random)), controls);
+                new DriftClock(monotonic, nodes, planned.get(DRIFT, randomDrift(random)), controls);
     }
 
     /**
      * Returns a random drift for a speed between 0.2 and 4 times normal, large enough to be measurable within a second.
      */
-    private static double drawn(Random random) {
+    private static double randomDrift(Random random) {
         return random.nextBoolean() ? 0.2 + 2.8 * random.nextDouble() : -0.2 - 0.6 * random.nextDouble();
     }
 
@@ -77,21 +77,21 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         Skew skew = new Skew(Duration.ZERO, drift);
-        PerNode<SharedClocks.Hold> held = PerNode.of(
+        PerNode<SharedClocks.Hold> holds = PerNode.of(
                 nodes,
                 node -> monotonic
                         ? controls.clocks().hold(node, Skew.NONE, skew)
                         : controls.clocks().hold(node, skew, Skew.NONE));
         ClockReadings readings = ClockReadings.of(clock(), nodes, controls.processes());
-        return Healing.of(
-                () -> readings.prove(
+        return ActiveFault.of(
+                () -> readings.verify(
                         node -> monotonic
-                                ? held.on(node).monotonicSeen()
-                                : held.on(node).wallSeen(),
+                                ? holds.on(node).measuredMonotonicOffset()
+                                : holds.on(node).measuredWallOffset(),
                         node -> Duration.ZERO),
-                held::close);
+                holds::close);
     }
 
     private String clock() {

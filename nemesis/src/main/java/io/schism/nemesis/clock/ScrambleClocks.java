@@ -1,14 +1,14 @@
 package io.schism.nemesis.clock;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedClocks;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.Control;
@@ -34,17 +34,17 @@ record ScrambleClocks(Map<Node, Duration> offsets, Controls controls) implements
 
     static FaultVariant variant() {
         return FaultVariant.of("Sets every wall clock to a different time.")
-                .provedBy(ClockFaults.EVIDENCE)
-                .from(Profile.NIGHTLY)
-                .needs(Control.CLOCKS, ClockControl::refusal)
+                .verifiedBy(ClockFaults.EVIDENCE)
+                .minIntensity(Intensity.MEDIUM)
+                .needs(Control.CLOCKS, ClockControl::unsupportedReason)
                 .parameters(WITHIN)
                 .named(
                         "scramble",
                         (planned, nodes, controls, random) -> new ScrambleClocks(
-                                drawn(nodes, planned.get(WITHIN).toMillis(), random), controls));
+                                randomOffsets(nodes, planned.get(WITHIN).toMillis(), random), controls));
     }
 
-    private static Map<Node, Duration> drawn(List<Node> nodes, long within, Random random) {
+    private static Map<Node, Duration> randomOffsets(List<Node> nodes, long within, Random random) {
         Map<Node, Duration> offsets = new LinkedHashMap<>();
         for (Node node : nodes) {
             long size = 20 + Math.round(random.nextDouble() * Math.max(0, within - 20));
@@ -64,14 +64,15 @@ record ScrambleClocks(Map<Node, Duration> offsets, Controls controls) implements
     }
 
     @Override
-    public Healing inject() {
-        PerNode<SharedClocks.Hold> held =
+    public ActiveFault inject() {
+        PerNode<SharedClocks.Hold> holds =
                 PerNode.of(nodes(), node -> controls.clocks().hold(node, new Skew(offset(node), 0), Skew.NONE));
         ClockReadings readings = ClockReadings.of("clock", nodes(), controls.processes());
-        return Healing.of(
-                () -> readings.prove(
-                        node -> held.on(node).wallSeen(), node -> offset(node).dividedBy(2)),
-                held::close);
+        return ActiveFault.of(
+                () -> readings.verify(
+                        node -> holds.on(node).measuredWallOffset(),
+                        node -> offset(node).dividedBy(2)),
+                holds::close);
     }
 
     private List<Node> nodes() {

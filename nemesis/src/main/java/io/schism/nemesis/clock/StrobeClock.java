@@ -1,17 +1,17 @@
 package io.schism.nemesis.clock;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Plurals;
-import io.schism.nemesis.Proof;
-import io.schism.nemesis.Recurring;
+import io.schism.nemesis.RecurringTask;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedClocks;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClockControl.Skew;
@@ -34,20 +34,20 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
                     "period",
                     "250ms",
                     "the time between jumps; each jump stops the process for about 50 ms, so a much shorter period acts as a pause")
-            .in("1ms or more", period -> period.toMillis() >= 1);
+            .restrict("1ms or more", period -> period.toMillis() >= 1);
 
     static FaultVariant variant() {
         return FaultVariant.of("Makes the wall clock jump back and forth.")
-                .provedBy(ClockFaults.EVIDENCE)
-                .from(Profile.NIGHTLY)
-                .needs(Control.CLOCKS, ClockControl::refusal)
+                .verifiedBy(ClockFaults.EVIDENCE)
+                .minIntensity(Intensity.MEDIUM)
+                .needs(Control.CLOCKS, ClockControl::unsupportedReason)
                 .parameters(ClockFaults.OFFSET, PERIOD)
                 .targets(Target.values())
                 .named(
                         "strobe",
                         (planned, nodes, controls, random) -> new StrobeClock(
                                 nodes,
-                                planned.get(ClockFaults.OFFSET, ClockFaults.drawnOffset(random)),
+                                planned.get(ClockFaults.OFFSET, ClockFaults.randomOffset(random)),
                                 planned.get(PERIOD),
                                 controls));
     }
@@ -63,30 +63,31 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
     }
 
     @Override
-    public Healing inject() {
-        PerNode<SharedClocks.Hold> held =
+    public ActiveFault inject() {
+        PerNode<SharedClocks.Hold> holds =
                 PerNode.of(nodes, node -> controls.clocks().hold(node, new Skew(offset, 0), Skew.NONE));
-        ClockReadings readings = ClockReadings.flickering("clock", nodes, controls.processes());
-        Recurring strobe = Recurring.start(name(), period, round -> {
+        ClockReadings readings = ClockReadings.intermittent("clock", nodes, controls.processes());
+        RecurringTask strobe = RecurringTask.start(name(), period, round -> {
             // Round 0 runs immediately, but the initial jump must last a full period.
             if (round > 0) {
                 Skew next = round % 2 == 0 ? new Skew(offset, 0) : Skew.NONE;
-                nodes.forEach(node -> held.on(node).change(next));
+                nodes.forEach(node -> holds.on(node).change(next));
             }
             return true;
         });
-        return Healing.of(() -> proof(readings, held, strobe), () -> {
+        return ActiveFault.of(() -> verify(readings, holds, strobe), () -> {
             strobe.close();
-            held.close();
+            holds.close();
         });
     }
 
-    private Proof proof(ClockReadings readings, PerNode<SharedClocks.Hold> held, Recurring strobe) {
-        Proof seen = readings.prove(node -> held.on(node).wallSeen(), node -> offset.dividedBy(2));
-        return new Proof(
-                seen.happened() && strobe.failure().isEmpty(),
-                seen.sentence() + " (maximum over " + Plurals.count(strobe.rounds(), "jump") + ")"
-                        + strobe.failureInWords(),
-                seen.measures());
+    private Verification verify(ClockReadings readings, PerNode<SharedClocks.Hold> holds, RecurringTask strobe) {
+        Verification measured =
+                readings.verify(node -> holds.on(node).measuredWallOffset(), node -> offset.dividedBy(2));
+        return new Verification(
+                measured.verified() && strobe.failure().isEmpty(),
+                measured.message() + " (maximum over " + Plurals.count(strobe.rounds(), "jump") + ")"
+                        + strobe.failureSuffix(),
+                measured.measurements());
     }
 }

@@ -9,6 +9,6 @@ public final class DiskFaults {
 
     /** Returns the families in display order. */
     public static List<FaultFamily> families() {
-        return List.of(FailingDisk.family(), DamagedFiles.family(), PowerFailure.family());
+        return List.of(FailingDisk.family(), CorruptFiles.family(), PowerFailure.family());
     }
 }

@@ -1,23 +1,23 @@
 package io.schism.nemesis.disk;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Plurals;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.Readings;
 import io.schism.nemesis.family.Readings.Reading;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.Control;
-import io.schism.nemesis.target.DiskControl.Impaired;
+import io.schism.nemesis.target.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
@@ -40,10 +40,10 @@ import java.util.function.Function;
 record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, Controls controls) implements Fault {
     private static final Parameter<Duration> DELAY = Parameter.duration(
                     "delay", "500ms", "the delay added to every fsync")
-            .in("more than 0", delay -> !delay.isZero());
-    private static final Parameter<Duration> STATE_DELAY = Parameter.duration(
+            .restrict("more than 0", delay -> !delay.isZero());
+    private static final Parameter<Duration> DB_DELAY = Parameter.duration(
                     "delay", "300ms", "the delay added to every fsync of the database file")
-            .in("more than 0", delay -> !delay.isZero());
+            .restrict("more than 0", delay -> !delay.isZero());
     private static final Parameter<Integer> WRITES =
             Parameter.count("writesPerSecond", "10", "the maximum number of writes per second");
 
@@ -54,30 +54,30 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
                 List.of(
                         variant(
                                 "Fails writes because the disk is full.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 true,
                                 planned -> new DiskImpairment.Full()),
                         variant(
                                 "Delays every fsync.",
-                                Profile.CALM,
+                                Intensity.LOW,
                                 false,
                                 planned -> new DiskImpairment.SlowSync(planned.get(DELAY)),
                                 DELAY),
-                        slowState(),
+                        slowDbSync(),
                         variant(
                                 "Blocks reads and writes until the fault is healed.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 true,
                                 planned -> new DiskImpairment.Hung()),
                         variant(
                                 "Allows only a few writes per second.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 false,
                                 planned -> new DiskImpairment.Throttled(planned.get(WRITES)),
                                 WRITES),
                         variant(
                                 "Fails every write.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 true,
                                 planned -> new DiskImpairment.ReadOnly())));
     }
@@ -85,43 +85,43 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     /**
      * Requires a database file separate from the log. Support for defragmentation indicates that the system has one.
      */
-    private static FaultVariant slowState() {
+    private static FaultVariant slowDbSync() {
         return variant(
                 "Delays every fsync of the database file, but not of the log, so the node applies committed entries late.",
-                Profile.NIGHTLY,
+                Intensity.MEDIUM,
                 false,
-                planned -> new DiskImpairment.SlowState(planned.get(STATE_DELAY)),
+                planned -> new DiskImpairment.SlowDbSync(planned.get(DB_DELAY)),
                 Optional.of(Action.DEFRAGMENT),
-                STATE_DELAY);
+                DB_DELAY);
     }
 
     private static FaultVariant variant(
             String summary,
-            Profile profile,
+            Intensity intensity,
             boolean stops,
             Function<PlannedFault, DiskImpairment> impairment,
             Parameter<?>... parameters) {
-        return variant(summary, profile, stops, impairment, Optional.empty(), parameters);
+        return variant(summary, intensity, stops, impairment, Optional.empty(), parameters);
     }
 
     private static FaultVariant variant(
             String summary,
-            Profile profile,
+            Intensity intensity,
             boolean stops,
             Function<PlannedFault, DiskImpairment> impairment,
-            Optional<Action> able,
+            Optional<Action> requiredAction,
             Parameter<?>... parameters) {
-        DiskImpairment usual = impairment.apply(PlannedFault.USUAL);
-        FaultVariant.Builder described = FaultVariant.of(summary);
-        able.ifPresent(action -> described.needs(Control.ADMINISTRATION, admin -> admin.refusal(action)));
-        return described
-                .provedBy("the number of disk operations that failed or were delayed")
-                .from(profile)
-                .needs(Control.DISKS, disks -> disks.refusal(usual))
+        DiskImpairment defaults = impairment.apply(PlannedFault.DEFAULTS);
+        FaultVariant.Builder builder = FaultVariant.of(summary);
+        requiredAction.ifPresent(
+                action -> builder.needs(Control.ADMINISTRATION, admin -> admin.unsupportedReason(action)));
+        return builder.verifiedBy("the number of disk operations that failed or were delayed")
+                .minIntensity(intensity)
+                .needs(Control.DISKS, disks -> disks.unsupportedReason(defaults))
                 .parameters(parameters)
                 .targets(Target.values())
                 .named(
-                        usual.kind(),
+                        defaults.kind(),
                         (planned, nodes, controls, random) ->
                                 new FailingDisk(impairment.apply(planned), stops, nodes, controls));
     }
@@ -137,20 +137,20 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     }
 
     @Override
-    public Healing inject() {
-        PerNode<Impaired> failing =
+    public ActiveFault inject() {
+        PerNode<ActiveDiskImpairment> impairments =
                 PerNode.of(nodes, node -> controls.get(Control.DISKS).impair(node, impairment));
         // Keep an earlier successful verification: a node that has just restarted has not used its disk yet.
-        AtomicReference<Proof> best = new AtomicReference<>();
-        return Healing.of(
+        AtomicReference<Verification> best = new AtomicReference<>();
+        return ActiveFault.of(
                 () -> best.accumulateAndGet(
                         Readings.ofRunning(
                                 nodes,
                                 controls.processes(),
-                                node -> read(node, failing.on(node).affected())),
-                        (before, now) -> before != null && before.happened() && !now.happened() ? before : now),
+                                node -> read(node, impairments.on(node).affected())),
+                        (before, now) -> before != null && before.verified() && !now.verified() ? before : now),
                 () -> {
-                    failing.close();
+                    impairments.close();
                     nodes.forEach(controls.processes()::restore);
                 });
     }

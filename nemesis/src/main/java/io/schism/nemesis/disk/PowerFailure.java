@@ -1,12 +1,12 @@
 package io.schism.nemesis.disk;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Proof;
 import io.schism.nemesis.Uninterrupted;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
@@ -14,7 +14,7 @@ import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.DiskControl;
-import io.schism.nemesis.target.DiskControl.Impaired;
+import io.schism.nemesis.target.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.target.DiskImpairment.SlowSync;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
@@ -38,17 +38,17 @@ import java.util.stream.Collectors;
  * also records when fsync was blocked.
  */
 record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses processes) implements Fault {
-    private static final Duration MOMENT = Duration.ofMillis(300);
+    private static final Duration FSYNC_BLOCK_TIME = Duration.ofMillis(300);
     /** An fsync delay that outlasts the kills. */
-    private static final Duration NEVER = Duration.ofMinutes(1);
+    private static final Duration BLOCKING_DELAY = Duration.ofMinutes(1);
 
     static FaultFamily family() {
         return new FaultFamily(
                 "power",
                 "Simulates a power failure: the target is killed, and writes that were not synced are lost.",
                 FaultVariant.of("Cuts the power of %s; unsynced writes are lost.")
-                        .provedBy("the number of unsynced bytes discarded on each node, which may be 0")
-                        .needs(Control.DISKS, DiskControl::lossRefusal)
+                        .verifiedBy("the number of unsynced bytes discarded on each node, which may be 0")
+                        .needs(Control.DISKS, DiskControl::lossUnsupportedReason)
                         .forEachTarget((planned, nodes, controls, random) ->
                                 new PowerFailure(nodes, controls.get(Control.DISKS), controls.processes())));
     }
@@ -64,23 +64,24 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
     }
 
     @Override
-    public Healing inject() {
-        PerNode<Impaired> stalled = PerNode.of(nodes, node -> disks.impair(node, new SlowSync(NEVER)));
+    public ActiveFault inject() {
+        PerNode<ActiveDiskImpairment> stalled =
+                PerNode.of(nodes, node -> disks.impair(node, new SlowSync(BLOCKING_DELAY)));
         long since = System.nanoTime();
         try {
-            awaitMoment();
-            PerNode<Hold> dead = PerNode.of(nodes, processes::kill);
+            waitWithFsyncBlocked();
+            PerNode<Hold> killHolds = PerNode.of(nodes, processes::kill);
             Map<Node, Long> lost = new LinkedHashMap<>();
             try {
                 nodes.forEach(node -> lost.put(node, disks.loseUnsynced(node)));
             } catch (FaultException e) {
-                Uninterrupted.run(dead::close);
+                Uninterrupted.run(killHolds::close);
                 throw e;
             }
             // Closing stalled again is a no-op unless the first attempt failed.
-            return Healing.of(() -> proof(lost, since), () -> {
+            return ActiveFault.of(() -> verify(lost, since), () -> {
                 stalled.close();
-                dead.close();
+                killHolds.close();
             });
         } finally {
             Uninterrupted.run(stalled::close);
@@ -88,19 +89,19 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
     }
 
     /** Waits with fsync blocked, giving a node that does not wait for fsync time to acknowledge writes. */
-    private static void awaitMoment() {
-        if (!Polling.sleep(MOMENT)) {
+    private static void waitWithFsyncBlocked() {
+        if (!Polling.sleep(FSYNC_BLOCK_TIME)) {
             throw new FaultException("interrupted before the power failed");
         }
     }
 
-    private Proof proof(Map<Node, Long> lost, long stalledSince) {
-        Map<String, Object> measures = new LinkedHashMap<>();
-        lost.forEach((node, bytes) -> measures.put(node.name(), bytes));
-        measures.put(Proof.UNSYNCED_FOR, System.nanoTime() - stalledSince);
-        String words = lost.entrySet().stream()
+    private Verification verify(Map<Node, Long> lost, long stalledSince) {
+        Map<String, Object> measurements = new LinkedHashMap<>();
+        lost.forEach((node, bytes) -> measurements.put(node.name(), bytes));
+        measurements.put(Verification.UNSYNCED_FOR, System.nanoTime() - stalledSince);
+        String summary = lost.entrySet().stream()
                 .map(entry -> String.format(Locale.ROOT, "%,d on %s", entry.getValue(), entry.getKey()))
                 .collect(Collectors.joining(", "));
-        return new Proof(lost.size() == nodes.size(), "unsynced bytes lost: " + words, measures);
+        return new Verification(lost.size() == nodes.size(), "unsynced bytes lost: " + summary, measurements);
     }
 }

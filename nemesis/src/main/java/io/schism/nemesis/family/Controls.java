@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  */
 public final class Controls {
     /** Maximum time to wait for a leader before falling back to an arbitrary node. */
-    private static final Duration ELECTION = Duration.ofSeconds(2);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration BETWEEN = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ClusterView cluster;
     private final Map<Class<?>, Object> ports;
@@ -78,7 +78,7 @@ public final class Controls {
 
     /** Returns the port for a control that the fault has declared as needed. */
     public <P> P get(Control<P> control) {
-        return find(control).orElseThrow(() -> new IllegalStateException("no port provides " + control.words()));
+        return find(control).orElseThrow(() -> new IllegalStateException("no port provides " + control.description()));
     }
 
     private <P> Optional<P> port(Class<P> type) {
@@ -95,7 +95,7 @@ public final class Controls {
      *
      * @throws FaultException if a named node does not exist
      */
-    public List<Node> named(PlannedFault planned) {
+    public List<Node> namedNodes(PlannedFault planned) {
         String names = planned.get(PlannedFault.NODES);
         if (names.isEmpty()) {
             return List.of();
@@ -114,7 +114,7 @@ public final class Controls {
      * triggered an election.
      */
     public Optional<Node> leader() {
-        return Polling.until(Optional::isPresent, cluster::leader, BETWEEN, ELECTION);
+        return Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, LEADER_TIMEOUT);
     }
 
     /** Collects the ports. Not thread-safe. */
@@ -136,7 +136,7 @@ public final class Controls {
 
         /** Adds a port if it is present. */
         public <P> Builder add(Class<P> type, Optional<? extends P> port) {
-            port.ifPresent(there -> ports.put(type, there));
+            port.ifPresent(present -> ports.put(type, present));
             return this;
         }
 

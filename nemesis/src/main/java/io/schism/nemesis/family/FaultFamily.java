@@ -28,9 +28,9 @@ public record FaultFamily(String name, String summary, List<FaultVariant> varian
     }
 
     /** Returns the variant with the given name, if any. */
-    public Optional<FaultVariant> variant(String wanted) {
+    public Optional<FaultVariant> variant(String variantName) {
         return variants.stream()
-                .filter(variant -> variant.name().equals(wanted))
+                .filter(variant -> variant.name().equals(variantName))
                 .findFirst();
     }
 }

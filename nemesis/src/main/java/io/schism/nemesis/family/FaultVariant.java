@@ -1,9 +1,9 @@
 package io.schism.nemesis.family;
 
 import io.schism.nemesis.Fault;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
@@ -35,11 +35,11 @@ public final class FaultVariant {
     private final String name;
     private final String summary;
     private final String evidence;
-    private final Profile profile;
-    private final boolean momentary;
-    private final boolean deposing;
+    private final Intensity intensity;
+    private final boolean instantaneous;
+    private final boolean forcesElection;
     private final Optional<String> onlyOnDemand;
-    private final int fewestNodes;
+    private final int minNodes;
     private final Optional<Target> target;
     private final List<Target> targets;
     private final List<Parameter<?>> parameters;
@@ -48,17 +48,17 @@ public final class FaultVariant {
 
     private FaultVariant(Builder description, String name, Optional<Target> target, Factory factory) {
         this.name = name;
-        this.summary = target.map(whom -> String.format(description.summary, whom.meaning()))
+        this.summary = target.map(selectedTarget -> String.format(description.summary, selectedTarget.description()))
                 .orElse(description.summary);
         this.evidence = description.evidence;
-        this.profile = target.map(Target::profile)
-                .filter(rougher -> !description.profile.takes(rougher))
-                .orElse(description.profile);
-        this.momentary = description.momentary;
-        this.deposing = description.deposing || target.equals(Optional.of(Target.LEADER));
+        this.intensity = target.map(Target::intensity)
+                .filter(targetIntensity -> !description.intensity.includes(targetIntensity))
+                .orElse(description.intensity);
+        this.instantaneous = description.instantaneous;
+        this.forcesElection = description.forcesElection || target.equals(Optional.of(Target.LEADER));
         this.onlyOnDemand = description.onlyOnDemand;
-        this.fewestNodes = Math.max(
-                description.fewestNodes, target.map(Target::fewestNodes).orElse(1));
+        this.minNodes =
+                Math.max(description.minNodes, target.map(Target::minNodes).orElse(1));
         this.target = target;
         this.targets = description.targets;
         this.parameters = description.parameters;
@@ -87,18 +87,18 @@ public final class FaultVariant {
     }
 
     /** Returns the lowest intensity that includes this variant by default. */
-    public Profile profile() {
-        return profile;
+    public Intensity intensity() {
+        return intensity;
     }
 
     /** Returns whether the fault is instantaneous and so has no hold time. */
-    public boolean momentary() {
-        return momentary;
+    public boolean instantaneous() {
+        return instantaneous;
     }
 
     /** Returns whether the fault takes the leader out of service and forces an election. */
-    public boolean deposing() {
-        return deposing;
+    public boolean forcesElection() {
+        return forcesElection;
     }
 
     /** Returns why this variant must be requested by name and is excluded from {@code all}, or empty if it is not. */
@@ -117,15 +117,15 @@ public final class FaultVariant {
     }
 
     /** Returns whether the fault can break the quorum. */
-    public boolean againstQuorum() {
-        return !momentary && target.map(Target::againstQuorum).orElse(false);
+    public boolean canBreakQuorum() {
+        return !instantaneous && target.map(Target::canBreakQuorum).orElse(false);
     }
 
     /** Returns all parameters that a plan may set, including those common to all faults. */
     public List<Parameter<?>> parameters() {
         List<Parameter<?>> all = new ArrayList<>(parameters);
         if (!targets.isEmpty()) {
-            all.add(choiceOfTarget());
+            all.add(targetParameter());
         }
         if (target.isPresent() || !targets.isEmpty()) {
             all.add(PlannedFault.NODES);
@@ -134,8 +134,8 @@ public final class FaultVariant {
         return List.copyOf(all);
     }
 
-    private Parameter<Target> choiceOfTarget() {
-        return Parameter.choice(PlannedFault.TARGET, Target.ONE.word(), "the nodes to target", targets, Target::word);
+    private Parameter<Target> targetParameter() {
+        return Parameter.choice(PlannedFault.TARGET, Target.ONE.id(), "the nodes to target", targets, Target::id);
     }
 
     /** Returns the controls that this variant needs. */
@@ -146,11 +146,11 @@ public final class FaultVariant {
     /**
      * Returns why the controls do not support this variant, with a hint, or empty if they do. Called before the run.
      */
-    public Optional<String> refusal(Controls controls) {
+    public Optional<String> unsupportedReason(Controls controls) {
         int nodes = controls.nodes().size();
-        if (nodes < fewestNodes) {
-            return Optional.of("requires at least " + fewestNodes + " nodes, but the cluster has " + nodes
-                    + "; use --nodes " + Math.max(fewestNodes, 3));
+        if (nodes < minNodes) {
+            return Optional.of("requires at least " + minNodes + " nodes, but the cluster has " + nodes
+                    + "; use --nodes " + Math.max(minNodes, 3));
         }
         return needs.values().stream()
                 .flatMap(need -> need.apply(controls).stream())
@@ -165,16 +165,16 @@ public final class FaultVariant {
     public void check(PlannedFault planned) {
         Map<String, Parameter<?>> known = new LinkedHashMap<>();
         parameters().forEach(parameter -> known.put(parameter.name(), parameter));
-        String whose = " of fault " + planned.id() + ", " + planned.label() + ", ";
+        String context = " of fault " + planned.id() + ", " + planned.label() + ", ";
         planned.parameters().forEach((key, value) -> {
             Parameter<?> parameter = known.get(key);
             if (parameter == null) {
-                throw new IllegalArgumentException("parameter (" + key + ")" + whose + "is not known; use one of "
+                throw new IllegalArgumentException("parameter (" + key + ")" + context + "is not known; use one of "
                         + String.join(", ", known.keySet()));
             }
             if (!parameter.accepts(value)) {
                 throw new IllegalArgumentException(
-                        "parameter " + key + " (" + value + ")" + whose + "must be " + parameter.range());
+                        "parameter " + key + " (" + value + ")" + context + "must be " + parameter.range());
             }
         });
     }
@@ -187,12 +187,12 @@ public final class FaultVariant {
      * @throws io.schism.nemesis.FaultException if there is no node to target
      */
     public Fault create(PlannedFault planned, Controls controls, Random random) {
-        Optional<Target> whom =
-                target.or(() -> targets.isEmpty() ? Optional.empty() : Optional.of(planned.get(choiceOfTarget())));
-        List<Node> named = controls.named(planned);
-        List<Node> nodes = whom.isPresent() && !named.isEmpty()
+        Optional<Target> selectedTarget =
+                target.or(() -> targets.isEmpty() ? Optional.empty() : Optional.of(planned.get(targetParameter())));
+        List<Node> named = controls.namedNodes(planned);
+        List<Node> nodes = selectedTarget.isPresent() && !named.isEmpty()
                 ? named
-                : whom.map(drawn -> controls.draw(drawn, random)).orElseGet(controls::nodes);
+                : selectedTarget.map(drawn -> controls.draw(drawn, random)).orElseGet(controls::nodes);
         return factory.create(planned, nodes, controls, random);
     }
 
@@ -208,11 +208,11 @@ public final class FaultVariant {
         private final String summary;
         private final Map<Control<?>, Function<Controls, Optional<String>>> needs = new LinkedHashMap<>();
         private String evidence = "";
-        private Profile profile = Profile.CALM;
-        private boolean momentary;
-        private boolean deposing;
+        private Intensity intensity = Intensity.LOW;
+        private boolean instantaneous;
+        private boolean forcesElection;
         private Optional<String> onlyOnDemand = Optional.empty();
-        private int fewestNodes = 1;
+        private int minNodes = 1;
         private List<Target> targets = List.of();
         private List<Parameter<?>> parameters = List.of();
 
@@ -221,52 +221,52 @@ public final class FaultVariant {
         }
 
         /** Describes the measurement that verifies the fault. */
-        public Builder provedBy(String measurement) {
+        public Builder verifiedBy(String measurement) {
             evidence = measurement;
             return this;
         }
 
-        /** Sets the lowest intensity that includes the variant by default. Defaults to {@link Profile#CALM}. */
-        public Builder from(Profile calmest) {
-            profile = calmest;
+        /** Sets the lowest intensity that includes the variant by default. Defaults to {@link Intensity#LOW}. */
+        public Builder minIntensity(Intensity lowest) {
+            intensity = lowest;
             return this;
         }
 
         /** Marks the fault as instantaneous, so that it has no hold time. */
-        public Builder momentary() {
-            momentary = true;
+        public Builder instantaneous() {
+            instantaneous = true;
             return this;
         }
 
         /** Sets whether the fault forces an election. Always true for variants that target {@link Target#LEADER}. */
-        public Builder deposing(boolean always) {
-            deposing = always;
+        public Builder forcesElection(boolean always) {
+            forcesElection = always;
             return this;
         }
 
         /** Excludes the variant from {@code all} for the given reason, so that it must be requested by name. */
-        public Builder onlyOnDemand(String why) {
-            onlyOnDemand = Optional.of(why);
+        public Builder onlyOnDemand(String reason) {
+            onlyOnDemand = Optional.of(reason);
             return this;
         }
 
         /** Sets the minimum cluster size. */
-        public Builder fewestNodes(int nodes) {
-            fewestNodes = nodes;
+        public Builder minNodes(int nodes) {
+            minNodes = nodes;
             return this;
         }
 
         /**
          * Declares a required control. {@code refusal} returns why the control does not support the fault, or empty.
          */
-        public <P> Builder needs(Control<P> control, Function<P, Optional<String>> refusal) {
+        public <P> Builder needs(Control<P> control, Function<P, Optional<String>> unsupportedReason) {
             needs.put(
                     control,
                     controls -> controls.find(control)
-                            .map(refusal)
+                            .map(unsupportedReason)
                             .orElseGet(
                                     () -> Optional.of(
-                                            "requires " + control.words()
+                                            "requires " + control.description()
                                                     + ", which neither this environment nor this system provides; remove the fault or use another --env")));
             return this;
         }
@@ -289,9 +289,9 @@ public final class FaultVariant {
         }
 
         /** Builds one variant per target, named after the target and included by the intensities that allow it. */
-        public List<FaultVariant> forEach(List<Target> hit, Factory factory) {
-            return hit.stream()
-                    .map(target -> new FaultVariant(this, target.word(), Optional.of(target), factory))
+        public List<FaultVariant> forEach(List<Target> variantTargets, Factory factory) {
+            return variantTargets.stream()
+                    .map(target -> new FaultVariant(this, target.id(), Optional.of(target), factory))
                     .toList();
         }
 

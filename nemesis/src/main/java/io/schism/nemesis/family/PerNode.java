@@ -19,7 +19,7 @@ import java.util.function.Function;
  * @param <T> the handle that undoes the action on one node; must be safe to close repeatedly
  */
 public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
-    private final Map<Node, T> parts = new ConcurrentSkipListMap<>();
+    private final Map<Node, T> handles = new ConcurrentSkipListMap<>();
 
     private PerNode() {}
 
@@ -28,22 +28,23 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
      *
      * @throws FaultException if it failed on any node, after rolling back the others
      */
-    public static <T extends AutoCloseable> PerNode<T> of(List<Node> nodes, Function<Node, T> deed) {
-        PerNode<T> done = new PerNode<>();
-        sideBySide(nodes, node -> done.parts.put(node, deed.apply(node))).ifPresent(failure -> {
-            FaultException.undo(failure, () -> Uninterrupted.run(done::close));
-            throw failure;
-        });
-        return done;
+    public static <T extends AutoCloseable> PerNode<T> of(List<Node> nodes, Function<Node, T> action) {
+        PerNode<T> result = new PerNode<>();
+        runConcurrently(nodes, node -> result.handles.put(node, action.apply(node)))
+                .ifPresent(failure -> {
+                    FaultException.rollBack(failure, () -> Uninterrupted.run(result::close));
+                    throw failure;
+                });
+        return result;
     }
 
     /** Returns the handle for a node. */
     public T on(Node node) {
-        T part = parts.get(node);
-        if (part == null) {
+        T handle = handles.get(node);
+        if (handle == null) {
             throw new IllegalArgumentException("the action was not applied to " + node);
         }
-        return part;
+        return handle;
     }
 
     /**
@@ -53,7 +54,7 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
      */
     @Override
     public void close() {
-        sideBySide(List.copyOf(parts.keySet()), this::undo).ifPresent(failure -> {
+        runConcurrently(List.copyOf(handles.keySet()), this::undo).ifPresent(failure -> {
             throw failure;
         });
     }
@@ -74,12 +75,12 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
      *
      * @return the first failure in node order, with the others suppressed
      */
-    private static Optional<FaultException> sideBySide(List<Node> nodes, Consumer<Node> deed) {
+    private static Optional<FaultException> runConcurrently(List<Node> nodes, Consumer<Node> action) {
         Map<Node, FaultException> failures = new ConcurrentSkipListMap<>();
         if (nodes.size() == 1) {
-            attempt(nodes.get(0), deed, failures);
+            attempt(nodes.get(0), action, failures);
         } else {
-            join(nodes.stream().map(node -> start(node, deed, failures)).toList());
+            join(nodes.stream().map(node -> start(node, action, failures)).toList());
         }
         List<FaultException> all = new ArrayList<>(failures.values());
         if (all.isEmpty()) {
@@ -90,14 +91,14 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
         return Optional.of(first);
     }
 
-    private static Thread start(Node node, Consumer<Node> deed, Map<Node, FaultException> failures) {
-        return DaemonThread.start(Thread.currentThread().getName() + " " + node, () -> attempt(node, deed, failures));
+    private static Thread start(Node node, Consumer<Node> action, Map<Node, FaultException> failures) {
+        return DaemonThread.start(Thread.currentThread().getName() + " " + node, () -> attempt(node, action, failures));
     }
 
     /** Records any exception as the node's failure, so that the caller still waits for the other nodes. */
-    private static void attempt(Node node, Consumer<Node> deed, Map<Node, FaultException> failures) {
+    private static void attempt(Node node, Consumer<Node> action, Map<Node, FaultException> failures) {
         try {
-            deed.accept(node);
+            action.accept(node);
         } catch (FaultException e) {
             failures.put(node, e);
         } catch (RuntimeException | Error e) {

@@ -1,6 +1,6 @@
 package io.schism.nemesis.family;
 
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.target.Node;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,47 +15,48 @@ public final class Readings {
     /**
      * A measurement of one node.
      *
-     * @param happened whether it shows the fault's effect
-     * @param words a description, such as {@code "pid 4711 of n1 is gone"}
-     * @param measure the measured number or state
+     * @param verified whether it shows the fault's effect
+     * @param description a description, such as {@code "pid 4711 of n1 is gone"}
+     * @param value the measured number or state
      */
-    public record Reading(boolean happened, String words, Object measure) {}
+    public record Reading(boolean verified, String description, Object value) {}
 
     /** Returns a verification that succeeds if every node shows the effect. */
-    public static Proof of(List<Node> nodes, Function<Node, Reading> read) {
-        Collected collected = new Collected();
-        nodes.forEach(node -> collected.add(node, read.apply(node), false));
-        return collected.proof();
+    public static Verification of(List<Node> nodes, Function<Node, Reading> read) {
+        Accumulator accumulator = new Accumulator();
+        nodes.forEach(node -> accumulator.add(node, read.apply(node), false));
+        return accumulator.verification();
     }
 
     /**
      * Returns a verification that succeeds if at least one node and every running node show the effect. A node that
      * another fault has stopped cannot show it.
      */
-    public static Proof ofRunning(List<Node> nodes, SharedProcesses processes, Function<Node, Reading> read) {
-        Collected collected = new Collected();
+    public static Verification ofRunning(List<Node> nodes, SharedProcesses processes, Function<Node, Reading> read) {
+        Accumulator accumulator = new Accumulator();
         for (Node node : nodes) {
             boolean stopped = processes.stopped(node);
-            collected.add(node, read.apply(node), stopped);
+            accumulator.add(node, read.apply(node), stopped);
         }
-        return collected.proof();
+        return accumulator.verification();
     }
 
-    private static final class Collected {
-        private boolean some;
+    private static final class Accumulator {
+        private boolean anyVerified;
         private boolean missing;
-        private final List<String> words = new ArrayList<>();
-        private final Map<String, Object> measures = new LinkedHashMap<>();
+        private final List<String> description = new ArrayList<>();
+        private final Map<String, Object> measurements = new LinkedHashMap<>();
 
-        void add(Node node, Reading reading, boolean excused) {
-            some |= reading.happened();
-            missing |= !reading.happened() && !excused;
-            words.add(reading.words() + (reading.happened() || !excused ? "" : " (stopped by another fault)"));
-            measures.put(node.name(), reading.measure());
+        void add(Node node, Reading reading, boolean exempt) {
+            anyVerified |= reading.verified();
+            missing |= !reading.verified() && !exempt;
+            description.add(
+                    reading.description() + (reading.verified() || !exempt ? "" : " (stopped by another fault)"));
+            measurements.put(node.name(), reading.value());
         }
 
-        Proof proof() {
-            return new Proof(some && !missing, String.join("; ", words), measures);
+        Verification verification() {
+            return new Verification(anyVerified && !missing, String.join("; ", description), measurements);
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 
 /** Waits for a node to become healthy, for faults that must not continue until it is. */
 public final class Recovery {
-    private static final Duration REPLACED = Duration.ofSeconds(20);
-    private static final Duration BETWEEN = Duration.ofMillis(100);
+    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private Recovery() {}
 
@@ -19,40 +19,40 @@ public final class Recovery {
      *
      * @return whether the node became healthy before the timeout
      */
-    public static boolean await(Controls controls, Node node, Duration limit) {
-        return await(controls, node, limit, () -> false);
+    public static boolean await(Controls controls, Node node, Duration timeout) {
+        return await(controls, node, timeout, () -> false);
     }
 
     /** Waits like {@link #await(Controls, Node, Duration)}, but stops early if another fault stops the node. */
-    public static boolean awaitWhileItRuns(Controls controls, Node node, Duration limit) {
-        return await(controls, node, limit, () -> controls.processes().stopped(node));
+    public static boolean awaitUnlessStopped(Controls controls, Node node, Duration timeout) {
+        return await(controls, node, timeout, () -> controls.processes().stopped(node));
     }
 
     /**
      * Waits until a node that rejoins as an empty member is healthy, restarting it if it exits. etcd refuses to join if
      * the member list changes during its startup.
      *
-     * @param what the preceding action, for the error message: {@code "it was replaced"}
+     * @param action the preceding action, for the error message: {@code "it was replaced"}
      * @throws FaultException if the node is not healthy within 20 s
      */
-    public static void require(Controls controls, Node node, String what) {
-        boolean serves = await(controls, node, REPLACED, () -> {
+    public static void require(Controls controls, Node node, String action) {
+        boolean healthy = await(controls, node, REJOIN_TIMEOUT, () -> {
             if (controls.processes().state(node) == State.DEAD) {
                 controls.processes().restore(node);
             }
             return false;
         });
-        if (!serves) {
-            throw new FaultException(node + " is still unhealthy " + REPLACED.toSeconds() + " s after " + what
+        if (!healthy) {
+            throw new FaultException(node + " is still unhealthy " + REJOIN_TIMEOUT.toSeconds() + " s after " + action
                     + "; see its log in the run directory");
         }
     }
 
-    private static boolean await(Controls controls, Node node, Duration limit, BooleanSupplier given) {
+    private static boolean await(Controls controls, Node node, Duration timeout, BooleanSupplier abort) {
         return Polling.until(
-                seen -> seen || given.getAsBoolean(),
+                isHealthy -> isHealthy || abort.getAsBoolean(),
                 () -> controls.cluster().healthy(node).orElse(true),
-                BETWEEN,
-                limit);
+                POLL_INTERVAL,
+                timeout);
     }
 }

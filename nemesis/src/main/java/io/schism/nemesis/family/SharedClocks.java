@@ -37,14 +37,14 @@ public final class SharedClocks {
     /** Adds a skew to the node's clocks until the returned hold is closed. */
     public Hold hold(Node node, Skew wall, Skew monotonic) {
         Hold hold = new Hold(node, wall, monotonic);
-        processes.undisturbed(node, () -> {
+        processes.exclusively(node, () -> {
             List<Hold> all = holds.computeIfAbsent(node, ignored -> new CopyOnWriteArrayList<>());
             all.add(hold);
             try {
                 apply(node, all);
             } catch (RuntimeException e) {
                 all.remove(hold);
-                FaultException.undo(e, () -> Uninterrupted.run(() -> apply(node, all)));
+                FaultException.rollBack(e, () -> Uninterrupted.run(() -> apply(node, all)));
                 throw e;
             }
         });
@@ -73,7 +73,7 @@ public final class SharedClocks {
         return new Skew(offset, drift);
     }
 
-    private static Skew grown(Skew skew, long elapsed) {
+    private static Skew afterDrift(Skew skew, long elapsed) {
         return new Skew(skew.offset().plusNanos(Math.round(elapsed * skew.drift())), skew.drift());
     }
 
@@ -81,7 +81,7 @@ public final class SharedClocks {
     public final class Hold implements AutoCloseable {
         private final Node node;
         private final Skew monotonic;
-        private final long begun = nanos.getAsLong();
+        private final long startNanos = nanos.getAsLong();
         private volatile Skew wall;
         private volatile long since = nanos.getAsLong();
 
@@ -93,7 +93,7 @@ public final class SharedClocks {
 
         /** Replaces this hold's wall-clock skew. */
         public void change(Skew skew) {
-            processes.undisturbed(node, () -> {
+            processes.exclusively(node, () -> {
                 wall = skew;
                 since = nanos.getAsLong();
                 List<Hold> all = holds.getOrDefault(node, List.of());
@@ -114,13 +114,13 @@ public final class SharedClocks {
         }
 
         /** Returns the node's measured wall-clock offset minus the contributions of other holds. */
-        public Duration wallSeen() {
+        public Duration measuredWallOffset() {
             return clocks.offset(node)
                     .minus(others().map(hold -> hold.wallShare()).reduce(Duration.ZERO, Duration::plus));
         }
 
         /** Returns the node's measured monotonic-clock offset minus the contributions of other holds. */
-        public Duration monotonicSeen() {
+        public Duration measuredMonotonicOffset() {
             return clocks.monotonicOffset(node)
                     .minus(others().map(hold -> hold.monotonicShare()).reduce(Duration.ZERO, Duration::plus));
         }
@@ -128,14 +128,14 @@ public final class SharedClocks {
         /** Removes this hold's skew. Idempotent; after a failure, the next call retries. */
         @Override
         public void close() {
-            processes.undisturbed(node, () -> {
+            processes.exclusively(node, () -> {
                 List<Hold> all = holds.getOrDefault(node, List.of());
                 if (!all.contains(this)) {
                     return;
                 }
-                List<Hold> left = new ArrayList<>(all);
-                left.remove(this);
-                apply(node, left);
+                List<Hold> remaining = new ArrayList<>(all);
+                remaining.remove(this);
+                apply(node, remaining);
                 all.remove(this);
             });
         }
@@ -145,11 +145,11 @@ public final class SharedClocks {
         }
 
         private Skew wallAt(long now) {
-            return grown(wall, now - since);
+            return afterDrift(wall, now - since);
         }
 
         private Skew monotonicAt(long now) {
-            return grown(monotonic, now - begun);
+            return afterDrift(monotonic, now - startNanos);
         }
     }
 }

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public final class SharedProcesses {
     private final ProcessControl processes;
     private final Optional<FreezeControl> freezer;
-    private final Map<Node, Held> nodes = new ConcurrentHashMap<>();
+    private final Map<Node, NodeState> nodes = new ConcurrentHashMap<>();
 
     public SharedProcesses(ProcessControl processes, Optional<FreezeControl> freezer) {
         this.processes = processes;
@@ -48,22 +48,22 @@ public final class SharedProcesses {
 
     /** Kills the node with SIGKILL and keeps it dead. */
     public Hold kill(Node node) {
-        return hold(node, Demand.DEAD, processes::kill);
+        return hold(node, RequiredState.DEAD, processes::kill);
     }
 
     /** Stops the node with SIGTERM and keeps it dead. */
     public Hold terminate(Node node) {
-        return hold(node, Demand.DEAD, processes::terminate);
+        return hold(node, RequiredState.DEAD, processes::terminate);
     }
 
     /** Pauses the node with SIGSTOP and keeps it paused. */
     public Hold pause(Node node) {
-        return hold(node, Demand.PAUSED, processes::kill);
+        return hold(node, RequiredState.PAUSED, processes::kill);
     }
 
     /** Freezes the node with the cgroup freezer and keeps it frozen. */
     public Hold freeze(Node node) {
-        return hold(node, Demand.FROZEN, processes::kill);
+        return hold(node, RequiredState.FROZEN, processes::kill);
     }
 
     /** Kills the node and restarts it immediately, unless another fault holds it dead. */
@@ -73,25 +73,25 @@ public final class SharedProcesses {
 
     /** Kills the node, runs the action while it is down, and restarts it unless another fault holds it dead. */
     public void whileDead(Node node, Consumer<Node> work) {
-        of(node).locked(held -> {
+        of(node).locked(nodeState -> {
             try {
-                held.die(processes::kill);
+                nodeState.ensureDead(processes::kill);
                 work.accept(node);
             } finally {
                 // This kill has no hold, so no later release would restart the node.
-                Uninterrupted.run(() -> held.settle(processes::kill));
+                Uninterrupted.run(() -> nodeState.reconcile(processes::kill));
             }
         });
     }
 
     /** Restarts a node that may have crashed, for example on a full disk, unless a fault holds it dead. */
     public void restore(Node node) {
-        of(node).locked(held -> held.settle(processes::kill));
+        of(node).locked(nodeState -> nodeState.reconcile(processes::kill));
     }
 
     /** Runs an action that might pause or resume the node under the node's lock, then restores the required state. */
-    public void undisturbed(Node node, Runnable work) {
-        of(node).locked(held -> {
+    public void exclusively(Node node, Runnable work) {
+        of(node).locked(nodeState -> {
             State before = processes.state(node);
             try {
                 work.run();
@@ -99,7 +99,7 @@ public final class SharedProcesses {
                 Uninterrupted.run(() -> {
                     // Undo only state changes during the action. A node that had already crashed stays dead.
                     if (processes.state(node) != before) {
-                        held.settle(processes::kill);
+                        nodeState.reconcile(processes::kill);
                     }
                 });
             }
@@ -110,15 +110,15 @@ public final class SharedProcesses {
      * Reads from a node under its lock, so that no state transition is in progress. For example, a frozen node that is
      * restarted runs briefly before it is frozen again.
      */
-    public <T> T settled(Node node, Supplier<T> look) {
-        AtomicReference<T> seen = new AtomicReference<>();
-        of(node).locked(held -> seen.set(look.get()));
-        return Objects.requireNonNull(seen.get(), "result");
+    public <T> T settled(Node node, Supplier<T> reader) {
+        AtomicReference<T> result = new AtomicReference<>();
+        of(node).locked(nodeState -> result.set(reader.get()));
+        return Objects.requireNonNull(result.get(), "result");
     }
 
     /** Returns whether any fault holds the node dead. */
     public boolean heldDead(Node node) {
-        return of(node).demands(Demand.DEAD);
+        return of(node).requires(RequiredState.DEAD);
     }
 
     /** Returns the process state, read from the operating system. */
@@ -141,52 +141,52 @@ public final class SharedProcesses {
         return freezer.map(control -> control.frozen(node)).orElse(false);
     }
 
-    private Hold hold(Node node, Demand demand, Consumer<Node> death) {
-        Held shared = of(node);
-        shared.locked(held -> {
-            held.add(demand, 1);
+    private Hold hold(Node node, RequiredState required, Consumer<Node> killer) {
+        NodeState shared = of(node);
+        shared.locked(nodeState -> {
+            nodeState.add(required, 1);
             try {
-                held.settle(death);
+                nodeState.reconcile(killer);
             } catch (RuntimeException e) {
-                held.add(demand, -1);
-                held.settleAfter(e);
+                nodeState.add(required, -1);
+                nodeState.reconcileAfter(e);
                 throw e;
             }
         });
-        AtomicBoolean withdrawn = new AtomicBoolean();
+        AtomicBoolean released = new AtomicBoolean();
         AtomicBoolean settled = new AtomicBoolean();
-        return () -> shared.locked(held -> {
-            if (withdrawn.compareAndSet(false, true)) {
-                held.add(demand, -1);
+        return () -> shared.locked(nodeState -> {
+            if (released.compareAndSet(false, true)) {
+                nodeState.add(required, -1);
             }
             if (!settled.get()) {
-                held.settle(processes::kill);
+                nodeState.reconcile(processes::kill);
                 settled.set(true);
             }
         });
     }
 
-    private Held of(Node node) {
-        return nodes.computeIfAbsent(node, Held::new);
+    private NodeState of(Node node) {
+        return nodes.computeIfAbsent(node, NodeState::new);
     }
 
-    private enum Demand {
+    private enum RequiredState {
         DEAD,
         FROZEN,
         PAUSED
     }
 
-    private final class Held {
+    private final class NodeState {
         private final Node node;
         private final ReentrantLock lock = new ReentrantLock();
-        private final Map<Demand, Integer> holders = new EnumMap<>(Demand.class);
+        private final Map<RequiredState, Integer> holders = new EnumMap<>(RequiredState.class);
         private boolean mayBeFrozen;
 
-        Held(Node node) {
+        NodeState(Node node) {
             this.node = node;
         }
 
-        void locked(Consumer<Held> work) {
+        void locked(Consumer<NodeState> work) {
             try {
                 lock.lockInterruptibly();
             } catch (InterruptedException e) {
@@ -200,62 +200,62 @@ public final class SharedProcesses {
             }
         }
 
-        void add(Demand demand, int change) {
-            holders.merge(demand, change, Integer::sum);
+        void add(RequiredState required, int change) {
+            holders.merge(required, change, Integer::sum);
         }
 
-        boolean demands(Demand demand) {
-            return holders.getOrDefault(demand, 0) > 0;
+        boolean requires(RequiredState required) {
+            return holders.getOrDefault(required, 0) > 0;
         }
 
-        void settle(Consumer<Node> death) {
-            if (demands(Demand.DEAD)) {
-                die(death);
+        void reconcile(Consumer<Node> killer) {
+            if (requires(RequiredState.DEAD)) {
+                ensureDead(killer);
                 return;
             }
-            if (demands(Demand.FROZEN) && frozen(node) && processes.state(node) != State.DEAD) {
+            if (requires(RequiredState.FROZEN) && frozen(node) && processes.state(node) != State.DEAD) {
                 // A frozen process cannot change state; other holds are applied when it thaws.
                 return;
             }
             thaw();
-            live();
-            if (demands(Demand.FROZEN)) {
+            ensureAlive();
+            if (requires(RequiredState.FROZEN)) {
                 mayBeFrozen = true;
                 freezer.orElseThrow(() -> new FaultException("there is no freezer for " + node))
                         .freeze(node);
             }
         }
 
-        void die(Consumer<Node> death) {
+        void ensureDead(Consumer<Node> killer) {
             thaw();
             if (processes.state(node) != State.DEAD) {
-                death.accept(node);
+                killer.accept(node);
             }
             expect(State.DEAD);
         }
 
-        void settleAfter(RuntimeException failure) {
-            FaultException.undo(failure, () -> Uninterrupted.run(() -> settle(processes::kill)));
+        void reconcileAfter(RuntimeException failure) {
+            FaultException.rollBack(failure, () -> Uninterrupted.run(() -> reconcile(processes::kill)));
         }
 
-        private void live() {
-            State found = processes.state(node);
-            if (found == State.DEAD) {
+        private void ensureAlive() {
+            State actual = processes.state(node);
+            if (actual == State.DEAD) {
                 processes.start(node);
-                found = processes.state(node);
+                actual = processes.state(node);
             }
-            if (demands(Demand.PAUSED)) {
-                if (found == State.RUNNING) {
+            if (requires(RequiredState.PAUSED)) {
+                if (actual == State.RUNNING) {
                     processes.pause(node);
                 }
                 expect(State.PAUSED);
                 return;
             }
-            if (found == State.PAUSED) {
+            if (actual == State.PAUSED) {
                 processes.resume(node);
-                found = processes.state(node);
+                actual = processes.state(node);
             }
-            expected(State.RUNNING, found);
+            checkState(State.RUNNING, actual);
         }
 
         /**
@@ -269,13 +269,13 @@ public final class SharedProcesses {
             }
         }
 
-        private void expect(State wanted) {
-            expected(wanted, processes.state(node));
+        private void expect(State expectedState) {
+            checkState(expectedState, processes.state(node));
         }
 
-        private void expected(State wanted, State found) {
-            if (found != wanted) {
-                throw new FaultException("node " + node + " should be " + wanted + " but is " + found
+        private void checkState(State expectedState, State actual) {
+            if (actual != expectedState) {
+                throw new FaultException("node " + node + " should be " + expectedState + " but is " + actual
                         + "; see its log in the run directory");
             }
         }

@@ -11,11 +11,11 @@ import java.util.Set;
 /**
  * A set of directed links to cut.
  *
- * @param words a description, such as {@code "n1,n2 | n3,n4,n5"}
+ * @param description a description, such as {@code "n1,n2 | n3,n4,n5"}
  * @param targets the smaller side, or all nodes if the cut has no sides
  * @param links the links that drop all traffic
  */
-record Cut(String words, List<Node> targets, Set<Link> links) {
+record Cut(String description, List<Node> targets, Set<Link> links) {
     Cut {
         targets = targets.stream().sorted().toList();
         links = Set.copyOf(links);
@@ -43,10 +43,10 @@ record Cut(String words, List<Node> targets, Set<Link> links) {
         return Node.names(nodes.stream().sorted().toList());
     }
 
-    static List<Node> without(List<Node> nodes, Collection<Node> taken) {
-        List<Node> left = new ArrayList<>(nodes);
-        left.removeAll(taken);
-        return left;
+    static List<Node> without(List<Node> nodes, Collection<Node> excluded) {
+        List<Node> remaining = new ArrayList<>(nodes);
+        remaining.removeAll(excluded);
+        return remaining;
     }
 
     private static List<Node> smaller(List<Node> some, List<Node> others) {

@@ -1,11 +1,11 @@
 package io.schism.nemesis.network;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Plurals;
-import io.schism.nemesis.Proof;
-import io.schism.nemesis.Recurring;
+import io.schism.nemesis.RecurringTask;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.Parameter;
@@ -13,7 +13,7 @@ import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.LinkImpairment.Drop;
 import io.schism.nemesis.target.NetworkControl;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 record FlappingLinks(Cut cut, Duration period, NetworkControl network) implements Fault {
     private static final Parameter<Duration> PERIOD = Parameter.duration(
                     "period", "700ms", "the time between cutting and restoring the links")
-            .in("1ms or more", period -> period.toMillis() >= 1);
+            .restrict("1ms or more", period -> period.toMillis() >= 1);
 
     static FaultFamily family() {
         return new FaultFamily(
@@ -45,14 +45,14 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
     }
 
     private static FaultVariant variant(Shape shape) {
-        return FaultVariant.of(shape.sentence("repeatedly "))
-                .provedBy("the amount of traffic blocked")
-                .from(shape.profile())
-                .fewestNodes(shape.fewestNodes())
-                .needs(Control.LINKS, links -> links.refusal(new Drop()))
+        return FaultVariant.of(shape.describe("repeatedly "))
+                .verifiedBy("the amount of traffic blocked")
+                .minIntensity(shape.intensity())
+                .minNodes(shape.minNodes())
+                .needs(Control.LINKS, links -> links.unsupportedReason(new Drop()))
                 .parameters(PERIOD, PlannedFault.NODES)
                 .named(
-                        shape.word(),
+                        shape.id(),
                         (planned, nodes, controls, random) -> new FlappingLinks(
                                 shape.cut(Partition.ordered(shape, planned, controls, random)),
                                 planned.get(PERIOD),
@@ -61,7 +61,7 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
 
     @Override
     public String name() {
-        return "flapping " + cut.words();
+        return "flapping " + cut.description();
     }
 
     @Override
@@ -70,57 +70,57 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         Flaps flaps = new Flaps();
         flaps.flip();
-        Recurring recurring = Recurring.start(name(), period, round -> {
+        RecurringTask recurring = RecurringTask.start(name(), period, round -> {
             // Round 0 runs immediately, but the initial cut must last a full period.
             if (round > 0) {
                 flaps.flip();
             }
             return true;
         });
-        return Healing.of(() -> flaps.proof(recurring), () -> {
+        return ActiveFault.of(() -> flaps.verify(recurring), () -> {
             recurring.close();
-            flaps.mend();
+            flaps.heal();
         });
     }
 
     private final class Flaps {
-        private final AtomicLong held = new AtomicLong();
+        private final AtomicLong blocked = new AtomicLong();
         private long cuts;
         private String unit = "bytes";
-        private @Nullable Imposed imposed;
+        private @Nullable ActiveLinkImpairment impairment;
 
         synchronized void flip() {
-            if (imposed != null) {
-                mend();
+            if (impairment != null) {
+                heal();
                 return;
             }
-            imposed = network.impose(new Drop(), cut.links());
-            unit = imposed.unit();
+            impairment = network.impair(new Drop(), cut.links());
+            unit = impairment.unit();
             cuts++;
         }
 
-        synchronized void mend() {
-            Imposed now = imposed;
-            if (now != null) {
-                long affected = now.affected();
-                now.close();
-                held.addAndGet(affected);
-                imposed = null;
+        synchronized void heal() {
+            ActiveLinkImpairment current = impairment;
+            if (current != null) {
+                long affected = current.affected();
+                current.close();
+                blocked.addAndGet(affected);
+                impairment = null;
             }
         }
 
-        synchronized Proof proof(Recurring recurring) {
-            Imposed now = imposed;
-            long all = held.get() + (now == null ? 0 : now.affected());
-            return new Proof(
-                    all > 0 && recurring.failure().isEmpty(),
-                    Plurals.countOf(all, unit) + " blocked on "
+        synchronized Verification verify(RecurringTask recurring) {
+            ActiveLinkImpairment current = impairment;
+            long total = blocked.get() + (current == null ? 0 : current.affected());
+            return new Verification(
+                    total > 0 && recurring.failure().isEmpty(),
+                    Plurals.countOf(total, unit) + " blocked on "
                             + Plurals.count(cut.links().size(), "link") + " in " + Plurals.count(cuts, "cut")
-                            + recurring.failureInWords(),
-                    Map.of("affected", all, "cuts", cuts));
+                            + recurring.failureSuffix(),
+                    Map.of("affected", total, "cuts", cuts));
         }
     }
 }

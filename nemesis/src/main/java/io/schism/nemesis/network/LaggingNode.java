@@ -5,7 +5,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment.Delay;
 import io.schism.nemesis.target.NetworkControl;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class LaggingNode implements AutoCloseable {
 
     private final NetworkControl network;
     private final List<Node> nodes;
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = DaemonThread.of("lagging node", this::run);
 
     private LaggingNode(NetworkControl network, List<Node> nodes) {
@@ -56,7 +56,7 @@ public final class LaggingNode implements AutoCloseable {
     }
 
     private void run() {
-        for (int turn = 0; over.getCount() > 0; turn++) {
+        for (int turn = 0; stopped.getCount() > 0; turn++) {
             Node node = nodes.get(turn % nodes.size());
             // Rotate so that every node gets every delay.
             Duration lag = Duration.ofMillis(LAGS[(turn + turn / nodes.size()) % LAGS.length]);
@@ -64,9 +64,9 @@ public final class LaggingNode implements AutoCloseable {
                     .filter(other -> !other.equals(node))
                     .map(other -> new Link(other, node))
                     .toList();
-            try (Imposed late = network.impose(new Delay(lag, Duration.ZERO, 0), links)) {
+            try (ActiveLinkImpairment delay = network.impair(new Delay(lag, Duration.ZERO, 0), links)) {
                 await(TURN);
-            } catch (FaultException busy) {
+            } catch (FaultException ignored) {
                 // Skip this turn; the next node may work.
             }
             await(BETWEEN_TURNS);
@@ -75,16 +75,16 @@ public final class LaggingNode implements AutoCloseable {
 
     private void await(Duration time) {
         try {
-            var unused = over.await(time.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = stopped.await(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            over.countDown();
+            stopped.countDown();
         }
     }
 
     /** Stops and waits until the current delay is removed. */
     @Override
     public void close() {
-        over.countDown();
+        stopped.countDown();
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {

@@ -1,13 +1,13 @@
 package io.schism.nemesis.network;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Link;
@@ -38,11 +38,11 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
             Parameter.duration("jitter", "10ms", "the maximum variation of the delay");
     private static final Parameter<Double> CORRELATION = Parameter.number(
                     "correlation", "0.25", "the correlation between consecutive delays")
-            .in("0 to 1", share -> share >= 0 && share <= 1);
-    private static final Parameter<Duration> OVERTAKEN =
+            .restrict("0 to 1", share -> share >= 0 && share <= 1);
+    private static final Parameter<Duration> REORDER_DELAY =
             Parameter.duration("delay", "10ms", "the delay of the packets that are overtaken");
-    private static final Parameter<Double> SOME = probability("0.2");
-    private static final Parameter<Double> FEW = probability("0.05");
+    private static final Parameter<Double> PROBABILITY = probability("0.2");
+    private static final Parameter<Double> CORRUPTION_PROBABILITY = probability("0.05");
     private static final Parameter<Integer> RATE =
             Parameter.count("bytesPerSecond", "125000", "the bandwidth limit per link");
 
@@ -53,7 +53,7 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
                 List.of(
                         variant(
                                 "Delays packets.",
-                                Profile.CALM,
+                                Intensity.LOW,
                                 "delayed",
                                 planned -> new LinkImpairment.Delay(
                                         planned.get(DELAY), planned.get(JITTER), planned.get(CORRELATION)),
@@ -62,32 +62,33 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
                                 CORRELATION),
                         variant(
                                 "Drops packets.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 "lost",
-                                planned -> new LinkImpairment.Loss(planned.get(SOME)),
-                                SOME),
+                                planned -> new LinkImpairment.Loss(planned.get(PROBABILITY)),
+                                PROBABILITY),
                         variant(
                                 "Duplicates packets.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 "duplicated",
-                                planned -> new LinkImpairment.Duplicate(planned.get(SOME)),
-                                SOME),
+                                planned -> new LinkImpairment.Duplicate(planned.get(PROBABILITY)),
+                                PROBABILITY),
                         variant(
                                 "Reorders packets.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 "reordered",
-                                planned -> new LinkImpairment.Reorder(planned.get(SOME), planned.get(OVERTAKEN)),
-                                SOME,
-                                OVERTAKEN),
+                                planned -> new LinkImpairment.Reorder(
+                                        planned.get(PROBABILITY), planned.get(REORDER_DELAY)),
+                                PROBABILITY,
+                                REORDER_DELAY),
                         variant(
                                 "Flips a bit in packets.",
-                                Profile.NIGHTLY,
+                                Intensity.MEDIUM,
                                 "corrupted",
-                                planned -> new LinkImpairment.Corrupt(planned.get(FEW)),
-                                FEW),
+                                planned -> new LinkImpairment.Corrupt(planned.get(CORRUPTION_PROBABILITY)),
+                                CORRUPTION_PROBABILITY),
                         variant(
                                 "Limits the bandwidth.",
-                                Profile.CALM,
+                                Intensity.LOW,
                                 "throttled",
                                 planned -> new LinkImpairment.Rate(planned.get(RATE)),
                                 RATE)));
@@ -95,23 +96,23 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
 
     private static FaultVariant variant(
             String summary,
-            Profile profile,
+            Intensity intensity,
             String verb,
             Function<PlannedFault, LinkImpairment> impairment,
             Parameter<?>... parameters) {
-        LinkImpairment usual = impairment.apply(PlannedFault.USUAL);
+        LinkImpairment defaults = impairment.apply(PlannedFault.DEFAULTS);
         List<Parameter<?>> all = new ArrayList<>(List.of(parameters));
         all.add(Scope.LINKS);
         return FaultVariant.of(summary)
-                .provedBy(
+                .verifiedBy(
                         "the number of bytes or packets affected, and the success and latency of probes where supported")
-                .from(profile)
-                .fewestNodes(2)
-                .needs(Control.PACKETS, packets -> packets.refusal(usual))
+                .minIntensity(intensity)
+                .minNodes(2)
+                .needs(Control.PACKETS, packets -> packets.unsupportedReason(defaults))
                 .parameters(all.toArray(new Parameter<?>[0]))
                 .targets(Target.values())
                 .named(
-                        usual.kind(),
+                        defaults.kind(),
                         (planned, nodes, controls, random) -> new PacketFault(
                                 impairment.apply(planned),
                                 verb,
@@ -120,9 +121,9 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
                                 controls.network()));
     }
 
-    private static Parameter<Double> probability(String usual) {
-        return Parameter.number("probability", usual, "the fraction of packets affected")
-                .in("more than 0 and at most 1", share -> share > 0 && share <= 1);
+    private static Parameter<Double> probability(String defaults) {
+        return Parameter.number("probability", defaults, "the fraction of packets affected")
+                .restrict("more than 0 and at most 1", share -> share > 0 && share <= 1);
     }
 
     @Override
@@ -136,13 +137,13 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
     }
 
     @Override
-    public Map<String, Object> before() {
+    public Map<String, Object> stateBefore() {
         return ImpairedLinks.before(network, links);
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         return new ImpairedLinks(
-                network.impose(impairment, links), verb, links, network, ImpairedLinks.Probing.ANSWERED_OR_NOT);
+                network.impair(impairment, links), verb, links, network, ImpairedLinks.Probing.INFORMATIONAL);
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.nemesis.network;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
@@ -39,47 +39,47 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
     }
 
     private static FaultVariant variant(Shape shape) {
-        return FaultVariant.of(shape.sentence(""))
-                .provedBy("the amount of traffic blocked; where probes are supported, all must fail")
-                .from(shape.profile())
-                .fewestNodes(shape.fewestNodes())
-                .deposing(shape.deposing())
-                .needs(Control.LINKS, links -> links.refusal(new Drop()))
+        return FaultVariant.of(shape.describe(""))
+                .verifiedBy("the amount of traffic blocked; where probes are supported, all must fail")
+                .minIntensity(shape.intensity())
+                .minNodes(shape.minNodes())
+                .forcesElection(shape.forcesElection())
+                .needs(Control.LINKS, links -> links.unsupportedReason(new Drop()))
                 .parameters(PlannedFault.NODES)
                 .named(
-                        shape.word(),
+                        shape.id(),
                         (planned, nodes, controls, random) -> new Partition(
                                 shape.cut(ordered(shape, planned, controls, random)), controls.network()));
     }
 
     /** Returns the nodes in the order that the shape requires, with those named by the plan first. */
     static List<Node> ordered(Shape shape, PlannedFault planned, Controls controls, Random random) {
-        List<Node> named = controls.named(planned);
-        List<Node> nodes = drawn(shape, controls, random);
+        List<Node> named = controls.namedNodes(planned);
+        List<Node> nodes = defaultOrder(shape, controls, random);
         nodes.removeAll(named);
         nodes.addAll(0, named);
         return nodes;
     }
 
-    private static List<Node> drawn(Shape shape, Controls controls, Random random) {
+    private static List<Node> defaultOrder(Shape shape, Controls controls, Random random) {
         List<Node> nodes = new ArrayList<>(controls.nodes());
         if (shape.order() == Order.BY_NAME) {
             return nodes;
         }
         Collections.shuffle(nodes, random);
-        if (shape.order() == Order.DRAWN) {
+        if (shape.order() == Order.RANDOM) {
             return nodes;
         }
         controls.leader().filter(nodes::remove).ifPresent(leader -> {
-            int place = shape.order() == Order.LEADER_FIRST ? 0 : nodes.size();
-            nodes.add(place, leader);
+            int index = shape.order() == Order.LEADER_FIRST ? 0 : nodes.size();
+            nodes.add(index, leader);
         });
         return nodes;
     }
 
     @Override
     public String name() {
-        return "partition " + cut.words();
+        return "partition " + cut.description();
     }
 
     @Override
@@ -88,17 +88,17 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
     }
 
     @Override
-    public Map<String, Object> before() {
+    public Map<String, Object> stateBefore() {
         return ImpairedLinks.before(network, cut.links());
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         return new ImpairedLinks(
-                network.impose(new Drop(), cut.links()),
+                network.impair(new Drop(), cut.links()),
                 "blocked",
                 cut.links(),
                 network,
-                ImpairedLinks.Probing.SILENCE);
+                ImpairedLinks.Probing.MUST_FAIL);
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.nemesis.network;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -28,10 +28,10 @@ record ResetConnections(List<Node> nodes, Set<Link> links, NetworkControl networ
                 "reset",
                 "Resets the target's connections, like a firewall that lost its connection table.",
                 FaultVariant.of("Resets the connections of %s.")
-                        .provedBy("the number of connections reset")
-                        .momentary()
-                        .fewestNodes(2)
-                        .needs(Control.LINKS, links -> links.refusal(new Reset()))
+                        .verifiedBy("the number of connections reset")
+                        .instantaneous()
+                        .minNodes(2)
+                        .needs(Control.LINKS, links -> links.unsupportedReason(new Reset()))
                         .parameters(Scope.LINKS)
                         .forEachTarget((planned, nodes, controls, random) -> new ResetConnections(
                                 nodes, planned.get(Scope.LINKS).links(nodes, controls.nodes()), controls.network())));
@@ -48,8 +48,8 @@ record ResetConnections(List<Node> nodes, Set<Link> links, NetworkControl networ
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         return new ImpairedLinks(
-                network.impose(new Reset(), links), "reset", links, network, ImpairedLinks.Probing.NONE);
+                network.impair(new Reset(), links), "reset", links, network, ImpairedLinks.Probing.NONE);
     }
 }

@@ -27,12 +27,12 @@ enum Scope {
             "peers",
             "the links to impair: peer links in both directions or one, client links, or all",
             List.of(values()),
-            Scope::word);
+            Scope::id);
 
     /** Returns the links of the target nodes that are in this scope. */
-    Set<Link> links(List<Node> hit, List<Node> all) {
+    Set<Link> links(List<Node> targets, List<Node> all) {
         Set<Link> links = new LinkedHashSet<>();
-        for (Node node : hit) {
+        for (Node node : targets) {
             List<Node> others = Cut.without(all, List.of(node));
             if (this == PEERS || this == PEERS_OUT || this == ALL) {
                 links.addAll(Cut.oneWay(List.of(node), others));
@@ -49,7 +49,7 @@ enum Scope {
         return links;
     }
 
-    private String word() {
+    private String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.nemesis.network;
 
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
 import java.util.LinkedHashSet;
@@ -13,39 +13,39 @@ import java.util.Set;
  * the directed links to cut. The node that the shape singles out comes first.
  */
 enum Shape {
-    HALVES("partitions the first half of the nodes, by name, from the rest", Profile.NIGHTLY, Order.BY_NAME, 2) {
+    HALVES("partitions the first half of the nodes, by name, from the rest", Intensity.MEDIUM, Order.BY_NAME, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, nodes.size() / 2);
         }
     },
-    RANDOM_HALVES("partitions a random half from the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
+    RANDOM_HALVES("partitions a random half from the rest", Intensity.MEDIUM, Order.RANDOM, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, nodes.size() / 2);
         }
     },
-    ONE("isolates one node", Profile.CALM, Order.DRAWN, 2) {
+    ONE("isolates one node", Intensity.LOW, Order.RANDOM, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, 1);
         }
     },
-    LEADER("isolates the leader", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER("isolates the leader", Intensity.MEDIUM, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, 1);
         }
     },
     LEADER_IN_MINORITY(
-            "partitions a minority that includes the leader from the rest", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+            "partitions a minority that includes the leader from the rest", Intensity.MEDIUM, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, Math.max(1, nodes.size() - majority(nodes)));
         }
     },
     MINORITY_THIRD(
-            "partitions fewer than a third of the nodes (at least one) from the rest", Profile.CALM, Order.DRAWN, 2) {
+            "partitions fewer than a third of the nodes (at least one) from the rest", Intensity.LOW, Order.RANDOM, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, Math.max(1, (nodes.size() - 1) / 3));
@@ -53,17 +53,17 @@ enum Shape {
     },
     BRIDGE(
             "partitions the cluster into two halves, with one follower connected to both",
-            Profile.NIGHTLY,
+            Intensity.MEDIUM,
             Order.FOLLOWER_FIRST,
             3) {
         @Override
         Cut cut(List<Node> nodes) {
             int half = 1 + (nodes.size() - 1) / 2;
             Cut halves = Cut.between(nodes.subList(1, half), nodes.subList(half, nodes.size()));
-            return new Cut(halves.words() + ", " + nodes.get(0) + " sees both", halves.targets(), halves.links());
+            return new Cut(halves.description() + ", " + nodes.get(0) + " sees both", halves.targets(), halves.links());
         }
     },
-    MAJORITIES_RING("cuts links so that every node sees a different majority", Profile.NIGHTLY, Order.DRAWN, 3) {
+    MAJORITIES_RING("cuts links so that every node sees a different majority", Intensity.MEDIUM, Order.RANDOM, 3) {
         @Override
         Cut cut(List<Node> nodes) {
             int size = nodes.size();
@@ -72,9 +72,9 @@ enum Shape {
             int behind = majority(nodes) / 2;
             int ahead = size == 3 ? 0 : behind;
             Set<Link> links = new LinkedHashSet<>();
-            for (int hearer = 0; hearer < size; hearer++) {
+            for (int receiver = 0; receiver < size; receiver++) {
                 for (int step = ahead + 1; step < size - behind; step++) {
-                    links.add(new Link(nodes.get((hearer + step) % size), nodes.get(hearer)));
+                    links.add(new Link(nodes.get((receiver + step) % size), nodes.get(receiver)));
                 }
             }
             return new Cut(
@@ -84,7 +84,7 @@ enum Shape {
                     links);
         }
     },
-    STAR("cuts all peer links except those of one follower", Profile.STORM, Order.FOLLOWER_FIRST, 3) {
+    STAR("cuts all peer links except those of one follower", Intensity.HIGH, Order.FOLLOWER_FIRST, 3) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> tips = nodes.subList(1, nodes.size());
@@ -93,47 +93,47 @@ enum Shape {
             return new Cut("star around " + nodes.get(0), tips, links);
         }
     },
-    ONE_LINK("cuts the link between the leader and one follower", Profile.CALM, Order.LEADER_FIRST, 2) {
+    ONE_LINK("cuts the link between the leader and one follower", Intensity.LOW, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(1, 2), nodes.subList(0, 1));
         }
     },
-    ONE_WAY_OUT("drops outbound traffic from a random half to the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
+    ONE_WAY_OUT("drops outbound traffic from a random half to the rest", Intensity.MEDIUM, Order.RANDOM, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> half = nodes.subList(0, nodes.size() / 2);
             return Cut.oneWay(half, Cut.without(nodes, half), half);
         }
     },
-    ONE_WAY_IN("drops inbound traffic to a random half from the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
+    ONE_WAY_IN("drops inbound traffic to a random half from the rest", Intensity.MEDIUM, Order.RANDOM, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> half = nodes.subList(0, nodes.size() / 2);
             return Cut.oneWay(Cut.without(nodes, half), half, half);
         }
     },
-    LEADER_DROP_INBOUND("drops the leader's inbound peer traffic", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER_DROP_INBOUND("drops the leader's inbound peer traffic", Intensity.MEDIUM, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> leader = nodes.subList(0, 1);
             return Cut.oneWay(nodes.subList(1, nodes.size()), leader, leader);
         }
     },
-    LEADER_DROP_OUTBOUND("drops the leader's outbound peer traffic", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER_DROP_OUTBOUND("drops the leader's outbound peer traffic", Intensity.MEDIUM, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> leader = nodes.subList(0, 1);
             return Cut.oneWay(leader, nodes.subList(1, nodes.size()), leader);
         }
     },
-    CLIENT_NODE("partitions one node from the clients", Profile.CALM, Order.DRAWN, 1) {
+    CLIENT_NODE("partitions one node from the clients", Intensity.LOW, Order.RANDOM, 1) {
         @Override
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(0, 1), List.of(Node.CLIENTS));
         }
     },
-    LEADER_CLIENTS("partitions the leader from the clients", Profile.NIGHTLY, Order.LEADER_FIRST, 1) {
+    LEADER_CLIENTS("partitions the leader from the clients", Intensity.MEDIUM, Order.LEADER_FIRST, 1) {
         @Override
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(0, 1), List.of(Node.CLIENTS));
@@ -143,7 +143,7 @@ enum Shape {
     /** The node order that a shape requires. */
     enum Order {
         BY_NAME,
-        DRAWN,
+        RANDOM,
         LEADER_FIRST,
         /**
          * Puts a follower first. Raft followers do not talk to each other, so cutting only their links would have no
@@ -153,47 +153,47 @@ enum Shape {
     }
 
     private final String summary;
-    private final Profile profile;
+    private final Intensity intensity;
     private final Order order;
-    private final int fewestNodes;
+    private final int minNodes;
 
-    Shape(String summary, Profile profile, Order order, int fewestNodes) {
+    Shape(String summary, Intensity intensity, Order order, int minNodes) {
         this.summary = summary;
-        this.profile = profile;
+        this.intensity = intensity;
         this.order = order;
-        this.fewestNodes = fewestNodes;
+        this.minNodes = minNodes;
     }
 
     /**
-     * Returns the links to cut. {@code nodes} has at least {@link #fewestNodes()} elements, arranged by
+     * Returns the links to cut. {@code nodes} has at least {@link #minNodes()} elements, arranged by
      * {@link #order()}.
      */
     abstract Cut cut(List<Node> nodes);
 
-    String word() {
+    String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns the one-sentence description, starting with the given prefix. */
-    String sentence(String beginning) {
-        String all = beginning + summary;
+    String describe(String prefix) {
+        String all = prefix + summary;
         return Character.toUpperCase(all.charAt(0)) + all.substring(1) + ".";
     }
 
-    Profile profile() {
-        return profile;
+    Intensity intensity() {
+        return intensity;
     }
 
     Order order() {
         return order;
     }
 
-    int fewestNodes() {
-        return fewestNodes;
+    int minNodes() {
+        return minNodes;
     }
 
     /** Returns whether the leader loses its quorum. */
-    boolean deposing() {
+    boolean forcesElection() {
         return this == LEADER
                 || this == LEADER_IN_MINORITY
                 || this == LEADER_DROP_INBOUND

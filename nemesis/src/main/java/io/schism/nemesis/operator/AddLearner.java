@@ -1,11 +1,11 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
@@ -25,9 +25,9 @@ import java.util.List;
 record AddLearner(MembershipControl membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Adds a learner (a non-voting member), restarts it, promotes it and later removes it.")
-                .provedBy(OperatorFaults.MEMBERS)
-                .from(Profile.NIGHTLY)
-                .needs(Control.MEMBERSHIP, MembershipControl::learnerRefusal)
+                .verifiedBy(OperatorFaults.MEMBERS)
+                .minIntensity(Intensity.MEDIUM)
+                .needs(Control.MEMBERSHIP, MembershipControl::learnerUnsupportedReason)
                 .named(
                         "learner",
                         (planned, nodes, controls, random) -> new AddLearner(controls.get(Control.MEMBERSHIP)));
@@ -44,17 +44,17 @@ record AddLearner(MembershipControl membership) implements Fault {
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         return GrowCluster.inject(membership, this::join);
     }
 
     private Node join() {
-        Node learner = membership.growLearner();
+        Node learner = membership.addLearner();
         try {
             membership.promote(learner);
             return learner;
         } catch (FaultException e) {
-            FaultException.undo(e, () -> membership.dismiss(learner));
+            FaultException.rollBack(e, () -> membership.removeAdded(learner));
             throw e;
         }
     }

@@ -1,10 +1,10 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MembershipControl;
@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 record GrowCluster(MembershipControl membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Adds a member and later removes it.")
-                .provedBy(OperatorFaults.MEMBERS)
-                .needs(Control.MEMBERSHIP, MembershipControl::growRefusal)
+                .verifiedBy(OperatorFaults.MEMBERS)
+                .needs(Control.MEMBERSHIP, MembershipControl::growUnsupportedReason)
                 .named("grow", (planned, nodes, controls, random) -> new GrowCluster(controls.get(Control.MEMBERSHIP)));
     }
 
@@ -40,22 +40,22 @@ record GrowCluster(MembershipControl membership) implements Fault {
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         return inject(membership, membership::grow);
     }
 
     /** Adds a node with {@code join} and returns a handle that removes it again. */
-    static Healing inject(MembershipControl membership, Supplier<Node> join) {
+    static ActiveFault inject(MembershipControl membership, Supplier<Node> join) {
         List<Node> before;
-        Node grown;
+        Node addedNode;
         try {
             before = membership.members();
-            grown = join.get();
+            addedNode = join.get();
         } catch (FaultException e) {
-            throw NotNowException.ifRolledBack(e);
+            throw FaultSkippedException.ifRolledBack(e);
         }
-        return Healing.of(
-                () -> MemberViews.proof(before, membership.views(), now -> now.contains(grown)),
-                () -> membership.dismiss(grown));
+        return ActiveFault.of(
+                () -> MemberViews.verify(before, membership.views(), members -> members.contains(addedNode)),
+                () -> membership.removeAdded(addedNode));
     }
 }

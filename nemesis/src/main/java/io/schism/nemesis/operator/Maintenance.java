@@ -1,11 +1,11 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses;
@@ -51,19 +51,19 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
 
     private static FaultVariant variant(Action action, String summary, String evidence) {
         return FaultVariant.of(summary)
-                .provedBy(evidence)
-                .momentary()
-                .needs(Control.ADMINISTRATION, admin -> admin.refusal(action))
+                .verifiedBy(evidence)
+                .instantaneous()
+                .needs(Control.ADMINISTRATION, admin -> admin.unsupportedReason(action))
                 .targets(Target.values())
                 .named(
-                        action.word(),
+                        action.id(),
                         (planned, nodes, controls, random) -> new Maintenance(
                                 action, nodes, controls.get(Control.ADMINISTRATION), controls.processes()));
     }
 
     @Override
     public String name() {
-        return action.word() + " " + Node.names(nodes);
+        return action.id() + " " + Node.names(nodes);
     }
 
     @Override
@@ -72,21 +72,21 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
     }
 
     @Override
-    public Healing inject() {
-        Map<String, Object> answers = new LinkedHashMap<>();
+    public ActiveFault inject() {
+        Map<String, Object> results = new LinkedHashMap<>();
         try {
             nodes.stream()
                     .filter(node -> processes.state(node) == State.RUNNING)
-                    .forEach(node -> answers.put(node.name(), admin.perform(action, node)));
+                    .forEach(node -> results.put(node.name(), admin.perform(action, node)));
         } catch (FaultException e) {
-            throw new NotNowException(e);
+            throw new FaultSkippedException(e);
         }
-        if (answers.isEmpty()) {
-            throw new NotNowException("no target was running (" + Node.names(nodes) + ")");
+        if (results.isEmpty()) {
+            throw new FaultSkippedException("no target was running (" + Node.names(nodes) + ")");
         }
-        String message = answers.entrySet().stream()
+        String message = results.entrySet().stream()
                 .map(result -> result.getKey() + ": " + result.getValue())
                 .collect(Collectors.joining("; "));
-        return Healing.of(() -> new Proof(true, message, answers), () -> {});
+        return ActiveFault.of(() -> new Verification(true, message, results), () -> {});
     }
 }

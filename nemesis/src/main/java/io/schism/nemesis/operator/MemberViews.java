@@ -1,7 +1,7 @@
 package io.schism.nemesis.operator;
 
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.target.Node;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -18,23 +18,23 @@ final class MemberViews {
      * committed it and only healing reverts it. This works even while other faults break the quorum. A node that does
      * not list itself is ignored, because it is empty and has not joined.
      *
-     * @param seen the member list of each responding node
+     * @param reportedViews the member list of each responding node
      * @throws FaultException if no member responded
      */
-    static Proof proof(List<Node> before, Map<Node, List<Node>> seen, Predicate<List<Node>> changed) {
-        Map<Node, List<Node>> views = new LinkedHashMap<>(seen);
+    static Verification verify(List<Node> before, Map<Node, List<Node>> reportedViews, Predicate<List<Node>> changed) {
+        Map<Node, List<Node>> views = new LinkedHashMap<>(reportedViews);
         views.entrySet().removeIf(view -> !view.getValue().contains(view.getKey()));
         if (views.isEmpty()) {
             throw new FaultException("no member returned the list of members");
         }
-        Map<Node, List<Node>> showing = new LinkedHashMap<>(views);
-        showing.values().removeIf(changed.negate());
-        Map<Node, List<Node>> told = showing.isEmpty() ? views : showing;
-        List<Node> now = told.values().iterator().next();
-        return new Proof(
-                !showing.isEmpty(),
-                "members were " + before + " and are now " + now + " according to " + told.keySet(),
-                Map.of("before", names(before), "now", names(now), "knownBy", names(told.keySet())));
+        Map<Node, List<Node>> changedViews = new LinkedHashMap<>(views);
+        changedViews.values().removeIf(changed.negate());
+        Map<Node, List<Node>> witnesses = changedViews.isEmpty() ? views : changedViews;
+        List<Node> now = witnesses.values().iterator().next();
+        return new Verification(
+                !changedViews.isEmpty(),
+                "members were " + before + " and are now " + now + " according to " + witnesses.keySet(),
+                Map.of("before", names(before), "now", names(now), "knownBy", names(witnesses.keySet())));
     }
 
     private static List<String> names(Collection<Node> nodes) {

@@ -1,13 +1,13 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
@@ -26,23 +26,26 @@ import java.util.List;
  * If the preparation fails, the cluster is unchanged. If a node does not start on the other version, all targets are
  * reverted and the injection fails.
  */
-record MixedVersions(List<Node> nodes, String what, Controls controls, UpgradeControl upgrades) implements Fault {
+record MixedVersions(List<Node> nodes, String change, Controls controls, UpgradeControl upgrades) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Runs a minority on the other version for a while.")
-                .provedBy(OperatorFaults.VERSIONS)
-                .from(Profile.NIGHTLY)
-                .fewestNodes(3)
-                .needs(Control.VERSIONS, UpgradeControl::refusal)
+                .verifiedBy(OperatorFaults.VERSIONS)
+                .minIntensity(Intensity.MEDIUM)
+                .minNodes(3)
+                .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)
                 .named("mix", (planned, nodes, controls, random) -> {
                     UpgradeControl upgrades = controls.get(Control.VERSIONS);
                     return new MixedVersions(
-                            controls.draw(Target.MINORITY, random), Versions.next(upgrades), controls, upgrades);
+                            controls.draw(Target.MINORITY, random),
+                            VersionChange.describeNext(upgrades),
+                            controls,
+                            upgrades);
                 });
     }
 
     @Override
     public String name() {
-        return what + " of " + Node.names(nodes) + ", cancelled later";
+        return change + " of " + Node.names(nodes) + ", cancelled later";
     }
 
     @Override
@@ -51,28 +54,28 @@ record MixedVersions(List<Node> nodes, String what, Controls controls, UpgradeCo
     }
 
     @Override
-    public Healing inject() {
-        Versions versions = Versions.change(controls, upgrades);
-        Healing healing = Healing.of(() -> versions.proof(nodes), new GiveUp(versions));
+    public ActiveFault inject() {
+        VersionChange versions = VersionChange.change(controls, upgrades);
+        ActiveFault activeFault = ActiveFault.of(() -> versions.verify(nodes), new Rollback(versions));
         try {
             PerNode.of(nodes, node -> {
                 versions.change(node);
                 return () -> {}; // all nodes are reverted together, after the change is cancelled
             });
         } catch (FaultException e) {
-            FaultException.undo(e, healing::close);
+            FaultException.rollBack(e, activeFault::close);
             throw e;
         }
-        return healing;
+        return activeFault;
     }
 
     /** Cancels the version change. After a failure, the next call resumes at the failed step. */
-    private final class GiveUp implements Runnable {
-        private final Versions versions;
+    private final class Rollback implements Runnable {
+        private final VersionChange versions;
         private boolean cancelled;
         private boolean ended;
 
-        GiveUp(Versions versions) {
+        Rollback(VersionChange versions) {
             this.versions = versions;
         }
 
@@ -86,7 +89,7 @@ record MixedVersions(List<Node> nodes, String what, Controls controls, UpgradeCo
                 cancelled = true;
             }
             PerNode.of(nodes, node -> {
-                versions.putBack(node);
+                versions.revert(node);
                 return () -> {};
             });
             upgrades.end();

@@ -1,14 +1,14 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MembershipControl;
@@ -30,10 +30,10 @@ import java.util.List;
 record ReplaceMember(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Replaces a member with a new node in one step, and later reverts the change.")
-                .provedBy(OperatorFaults.MEMBERS)
-                .from(Profile.STORM)
-                .fewestNodes(3)
-                .needs(Control.MEMBERSHIP, MembershipControl::replaceRefusal)
+                .verifiedBy(OperatorFaults.MEMBERS)
+                .minIntensity(Intensity.HIGH)
+                .minNodes(3)
+                .needs(Control.MEMBERSHIP, MembershipControl::replaceUnsupportedReason)
                 .targets(Target.ONE, Target.FOLLOWER, Target.LEADER)
                 .named(
                         "replace",
@@ -48,40 +48,41 @@ record ReplaceMember(Node node, Controls controls, MembershipControl membership)
 
     @Override
     public Impact impact() {
-        return Impact.doubtful(List.of(node));
+        return Impact.dataAtRisk(List.of(node));
     }
 
     /** Allows time for the new node to start, and for an isolated leader, which holds up the change, to step down. */
     @Override
-    public Duration waits() {
+    public Duration extraTimeout() {
         return Duration.ofSeconds(30);
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         List<Node> before;
-        Node grown;
+        Node addedNode;
         try {
             before = membership.members();
-            grown = membership.replace(node);
+            addedNode = membership.replace(node);
         } catch (FaultException e) {
-            throw NotNowException.ifRolledBack(e);
+            throw FaultSkippedException.ifRolledBack(e);
         }
-        Healing back = new ReturningMember(
+        ActiveFault oldMember = new ReturningMember(
                 node,
                 controls,
                 membership,
-                () -> MemberViews.proof(before, membership.views(), now -> now.contains(grown) && !now.contains(node)));
-        return new Healing() {
+                () -> MemberViews.verify(
+                        before, membership.views(), members -> members.contains(addedNode) && !members.contains(node)));
+        return new ActiveFault() {
             @Override
-            public Proof prove() {
-                return back.prove();
+            public Verification verify() {
+                return oldMember.verify();
             }
 
             @Override
             public void close() {
-                back.close();
-                membership.dismiss(grown);
+                oldMember.close();
+                membership.removeAdded(addedNode);
             }
         };
     }

@@ -1,14 +1,14 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.HalfDoneException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Proof;
 import io.schism.nemesis.Uninterrupted;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -19,7 +19,7 @@ import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
-import io.schism.nemesis.target.SnapshotControl.Saved;
+import io.schism.nemesis.target.SnapshotControl.SavedSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +42,11 @@ import java.util.function.Function;
  * The fault is skipped if there is no quorum, nothing was written since the snapshot, or a node cannot read it. If the
  * restore fails after that point, later behavior does not count against the system.
  */
-record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotControl snapshots) implements Fault {
-    private static final Duration SERVES_AGAIN = Duration.ofSeconds(30);
+record RestoreSnapshot(Duration age, long revisionBump, Controls controls, SnapshotControl snapshots) implements Fault {
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
     /** The revision bump: more than any run writes, but small enough for the revision checkers to handle. */
-    private static final long AHEAD = 1_000_000;
+    private static final long REVISION_BUMP = 1_000_000;
 
     private static final Parameter<Duration> AGE =
             Parameter.duration("age", "3s", "the age of the snapshot when it is restored");
@@ -60,31 +60,34 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
                                 "snapshot",
                                 "Restores an old snapshot onto all nodes. The run must end invalid.",
                                 0,
-                                SnapshotControl::refusal),
+                                SnapshotControl::unsupportedReason),
                         variant(
                                 "ahead",
                                 "Restores an old snapshot, bumps the revision and marks older ones as compacted, so that watches and caches notice.",
-                                AHEAD,
-                                SnapshotControl::aheadRefusal)));
+                                REVISION_BUMP,
+                                SnapshotControl::bumpUnsupportedReason)));
     }
 
     private static FaultVariant variant(
-            String name, String summary, long ahead, Function<SnapshotControl, Optional<String>> refusal) {
+            String name,
+            String summary,
+            long revisionBump,
+            Function<SnapshotControl, Optional<String>> unsupportedReason) {
         return FaultVariant.of(summary)
-                .provedBy("the revision before and after")
-                .momentary()
+                .verifiedBy("the revision before and after")
+                .instantaneous()
                 .onlyOnDemand("acknowledged writes are lost, so the run must end invalid; --workload set shows it best")
-                .needs(Control.SNAPSHOTS, refusal)
+                .needs(Control.SNAPSHOTS, unsupportedReason)
                 .parameters(AGE)
                 .named(
                         name,
                         (planned, nodes, controls, random) -> new RestoreSnapshot(
-                                planned.get(AGE), ahead, controls, controls.get(Control.SNAPSHOTS)));
+                                planned.get(AGE), revisionBump, controls, controls.get(Control.SNAPSHOTS)));
     }
 
     @Override
     public String name() {
-        return "restore a snapshot " + age.toMillis() + " ms old" + (ahead > 0 ? " with a revision bump" : "");
+        return "restore a snapshot " + age.toMillis() + " ms old" + (revisionBump > 0 ? " with a revision bump" : "");
     }
 
     @Override
@@ -93,26 +96,27 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
     }
 
     @Override
-    public Duration waits() {
-        return age.plus(SERVES_AGAIN);
+    public Duration extraTimeout() {
+        return age.plus(RECOVERY_TIMEOUT);
     }
 
     @Override
-    public Healing inject() {
-        try (Saved saved = staged()) {
-            clientsGoOn();
-            long last = last(saved);
-            PerNode<Hold> dead = PerNode.of(controls.nodes(), controls.processes()::kill);
+    public ActiveFault inject() {
+        try (SavedSnapshot saved = saveAndStage()) {
+            waitForWrites();
+            long revisionBeforeRestore = revisionBeforeRestore(saved);
+            PerNode<Hold> killHolds = PerNode.of(controls.nodes(), controls.processes()::kill);
             try {
                 try {
-                    onAll(node -> snapshots.putBack(saved, node, ahead));
+                    onAll(node -> snapshots.restoreFrom(saved, node, revisionBump));
                 } finally {
-                    Uninterrupted.run(dead::close);
+                    Uninterrupted.run(killHolds::close);
                 }
-                Proof proof = proof(saved.position(), last, firstServed());
-                return Healing.of(() -> proof, () -> {});
+                Verification verification =
+                        verification(saved.revision(), revisionBeforeRestore, awaitRestoredRevision());
+                return ActiveFault.of(() -> verification, () -> {});
             } catch (FaultException e) {
-                throw new HalfDoneException(e);
+                throw new PartialInjectionException(e);
             }
         }
     }
@@ -121,73 +125,74 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
      * Waits for all nodes and returns the revision, read as soon as the first is healthy because clients then resume
      * writing.
      */
-    private long firstServed() {
-        List<Node> silent = new ArrayList<>();
-        OptionalLong position = OptionalLong.empty();
+    private long awaitRestoredRevision() {
+        List<Node> unhealthy = new ArrayList<>();
+        OptionalLong revision = OptionalLong.empty();
         for (Node node : controls.nodes()) {
-            if (!Recovery.await(controls, node, SERVES_AGAIN)) {
-                silent.add(node);
-            } else if (position.isEmpty()) {
-                position = OptionalLong.of(snapshots.position());
+            if (!Recovery.await(controls, node, RECOVERY_TIMEOUT)) {
+                unhealthy.add(node);
+            } else if (revision.isEmpty()) {
+                revision = OptionalLong.of(snapshots.revision());
             }
         }
-        if (!silent.isEmpty()) {
+        if (!unhealthy.isEmpty()) {
             throw new FaultException(
-                    "the restore left " + Node.names(silent) + " unhealthy; see the node logs in the run directory");
+                    "the restore left " + Node.names(unhealthy) + " unhealthy; see the node logs in the run directory");
         }
-        return position.orElseThrow();
+        return revision.orElseThrow();
     }
 
-    private Saved staged() {
+    private SavedSnapshot saveAndStage() {
         try {
-            Saved saved = snapshots.save();
+            SavedSnapshot saved = snapshots.save();
             try {
-                onAll(node -> snapshots.stage(saved, node, ahead));
+                onAll(node -> snapshots.stage(saved, node, revisionBump));
                 return saved;
             } catch (FaultException e) {
                 saved.close();
                 throw e;
             }
         } catch (FaultException e) {
-            throw new NotNowException(e);
+            throw new FaultSkippedException(e);
         }
     }
 
-    private long last(Saved saved) {
-        long last;
+    private long revisionBeforeRestore(SavedSnapshot saved) {
+        long revisionBeforeRestore;
         try {
-            last = snapshots.position();
+            revisionBeforeRestore = snapshots.revision();
         } catch (FaultException e) {
-            throw new NotNowException(e);
+            throw new FaultSkippedException(e);
         }
-        if (last <= saved.position()) {
-            throw new NotNowException("nothing was written within " + age.toMillis() + " ms, so nothing could be lost");
+        if (revisionBeforeRestore <= saved.revision()) {
+            throw new FaultSkippedException(
+                    "nothing was written within " + age.toMillis() + " ms, so nothing could be lost");
         }
-        return last;
+        return revisionBeforeRestore;
     }
 
-    private void onAll(Consumer<Node> deed) {
+    private void onAll(Consumer<Node> action) {
         PerNode.of(controls.nodes(), node -> {
-            deed.accept(node);
+            action.accept(node);
             return () -> {}; // undoing is either impossible or unnecessary
         });
     }
 
-    private void clientsGoOn() {
+    private void waitForWrites() {
         if (!Polling.sleep(age)) {
             throw new FaultException("interrupted before the snapshot was restored nothing was changed");
         }
     }
 
-    private Proof proof(long saved, long last, long now) {
-        return new Proof(
-                ahead == 0 ? now < last : now >= saved + ahead,
+    private Verification verification(long saved, long revisionBeforeRestore, long now) {
+        return new Verification(
+                revisionBump == 0 ? now < revisionBeforeRestore : now >= saved + revisionBump,
                 String.format(
                         Locale.ROOT,
                         "restored all nodes from revision %,d to a snapshot at revision %,d; the revision is now %,d",
-                        last,
+                        revisionBeforeRestore,
                         saved,
                         now),
-                Map.of("snapshot", saved, "before", last, "after", now));
+                Map.of("snapshot", saved, "before", revisionBeforeRestore, "after", now));
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.nemesis.operator;
 
-import io.schism.nemesis.Healing;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.Recovery;
 import io.schism.nemesis.family.SharedProcesses.Hold;
@@ -10,26 +10,26 @@ import io.schism.nemesis.target.Node;
 import java.util.function.Supplier;
 
 /** Keeps a removed member dead. Healing adds it back once, starts it and waits until it is healthy. */
-final class ReturningMember implements Healing {
+final class ReturningMember implements ActiveFault {
     private final Node node;
     private final Controls controls;
     private final MembershipControl membership;
-    private final Supplier<Proof> proof;
-    private final Hold dead;
+    private final Supplier<Verification> verifier;
+    private final Hold killHold;
     private boolean readmitted;
 
     /** Stops the node. */
-    ReturningMember(Node node, Controls controls, MembershipControl membership, Supplier<Proof> proof) {
+    ReturningMember(Node node, Controls controls, MembershipControl membership, Supplier<Verification> verifier) {
         this.node = node;
         this.controls = controls;
         this.membership = membership;
-        this.proof = proof;
-        this.dead = controls.processes().terminate(node);
+        this.verifier = verifier;
+        this.killHold = controls.processes().terminate(node);
     }
 
     @Override
-    public Proof prove() {
-        return proof.get();
+    public Verification verify() {
+        return verifier.get();
     }
 
     @Override
@@ -38,7 +38,7 @@ final class ReturningMember implements Healing {
             membership.readmit(node);
             readmitted = true;
         }
-        dead.close();
+        killHold.close();
         Recovery.require(controls, node, "it was added back");
     }
 }

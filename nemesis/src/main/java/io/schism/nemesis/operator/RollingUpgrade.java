@@ -1,15 +1,15 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Proof;
-import io.schism.nemesis.Recurring;
+import io.schism.nemesis.RecurringTask;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.Recovery;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.UpgradeControl;
@@ -32,30 +32,31 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A node that does not start on the other version ends the rollout and is reported. The fault is skipped while another
  * version change is in progress.
  */
-record RollingUpgrade(List<Node> order, Duration gap, String what, Controls controls, UpgradeControl upgrades)
+record RollingUpgrade(List<Node> order, Duration gap, String change, Controls controls, UpgradeControl upgrades)
         implements Fault {
-    private static final Duration SERVES_AGAIN = Duration.ofSeconds(10);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Parameter<Duration> GAP = Parameter.duration("gap", "500ms", "the wait between nodes");
 
     static FaultVariant variant() {
         return FaultVariant.of(
                         "Upgrades one node at a time. The next injection downgrades them, if the system supports it.")
-                .provedBy(OperatorFaults.VERSIONS)
-                .from(Profile.STORM)
-                .needs(Control.VERSIONS, UpgradeControl::refusal)
+                .verifiedBy(OperatorFaults.VERSIONS)
+                .minIntensity(Intensity.HIGH)
+                .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)
                 .parameters(GAP)
                 .named("rolling", (planned, nodes, controls, random) -> {
                     List<Node> order = new ArrayList<>(nodes);
                     Collections.shuffle(order, random);
                     UpgradeControl upgrades = controls.get(Control.VERSIONS);
-                    return new RollingUpgrade(order, planned.get(GAP), Versions.next(upgrades), controls, upgrades);
+                    return new RollingUpgrade(
+                            order, planned.get(GAP), VersionChange.describeNext(upgrades), controls, upgrades);
                 });
     }
 
     @Override
     public String name() {
-        return "rolling " + what + " of "
+        return "rolling " + change + " of "
                 + String.join("-", order.stream().map(Node::name).toList());
     }
 
@@ -65,25 +66,25 @@ record RollingUpgrade(List<Node> order, Duration gap, String what, Controls cont
     }
 
     @Override
-    public Healing inject() {
-        Versions versions = Versions.change(controls, upgrades);
+    public ActiveFault inject() {
+        VersionChange versions = VersionChange.change(controls, upgrades);
         List<Node> done = new CopyOnWriteArrayList<>();
         AtomicBoolean ended = new AtomicBoolean();
         upgrades.commit();
-        Recurring roll = Recurring.start(name(), gap, round -> {
+        RecurringTask rollout = RecurringTask.start(name(), gap, round -> {
             Node node = order.get(round);
             versions.change(node);
             done.add(node);
-            Recovery.awaitWhileItRuns(controls, node, SERVES_AGAIN);
+            Recovery.awaitUnlessStopped(controls, node, RECOVERY_TIMEOUT);
             return round + 1 < order.size();
         });
-        return Healing.of(() -> proof(versions.proof(done), roll), () -> {
-            roll.close();
+        return ActiveFault.of(() -> verify(versions.verify(done), rollout), () -> {
+            rollout.close();
             for (Node node : order) {
                 if (!done.contains(node)) {
                     versions.change(node);
                     done.add(node);
-                    Recovery.awaitWhileItRuns(controls, node, SERVES_AGAIN);
+                    Recovery.awaitUnlessStopped(controls, node, RECOVERY_TIMEOUT);
                 }
             }
             if (!ended.get()) {
@@ -93,8 +94,10 @@ record RollingUpgrade(List<Node> order, Duration gap, String what, Controls cont
         });
     }
 
-    private static Proof proof(Proof seen, Recurring roll) {
-        return new Proof(
-                seen.happened() && roll.failure().isEmpty(), seen.sentence() + roll.failureInWords(), seen.measures());
+    private static Verification verify(Verification measured, RecurringTask rollout) {
+        return new Verification(
+                measured.verified() && rollout.failure().isEmpty(),
+                measured.message() + rollout.failureSuffix(),
+                measured.measurements());
     }
 }

@@ -1,13 +1,13 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MembershipControl;
@@ -27,10 +27,10 @@ import java.util.List;
 record ShrinkCluster(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Removes a member and later adds it back with no data.")
-                .provedBy(OperatorFaults.MEMBERS)
-                .from(Profile.NIGHTLY)
-                .fewestNodes(3)
-                .needs(Control.MEMBERSHIP, MembershipControl::refusal)
+                .verifiedBy(OperatorFaults.MEMBERS)
+                .minIntensity(Intensity.MEDIUM)
+                .minNodes(3)
+                .needs(Control.MEMBERSHIP, MembershipControl::unsupportedReason)
                 .targets(Target.ONE, Target.FOLLOWER, Target.LEADER)
                 .named(
                         "shrink",
@@ -45,22 +45,22 @@ record ShrinkCluster(Node node, Controls controls, MembershipControl membership)
 
     @Override
     public Impact impact() {
-        return Impact.doubtful(List.of(node));
+        return Impact.dataAtRisk(List.of(node));
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         List<Node> before;
         try {
             before = membership.members();
             membership.remove(node);
         } catch (FaultException e) {
-            throw new NotNowException(e);
+            throw new FaultSkippedException(e);
         }
         return new ReturningMember(
                 node,
                 controls,
                 membership,
-                () -> MemberViews.proof(before, membership.views(), now -> !now.contains(node)));
+                () -> MemberViews.verify(before, membership.views(), members -> !members.contains(node)));
     }
 }

@@ -1,12 +1,12 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -31,18 +31,18 @@ import java.util.Random;
  * The fault is skipped if the target does not become leader, for example because an election intervenes.
  */
 record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) implements Fault {
-    private static final Duration LEADS_WITHIN = Duration.ofSeconds(3);
-    private static final Duration BETWEEN = Duration.ofMillis(20);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     static FaultFamily family() {
         return new FaultFamily(
                 "leadership",
                 "Transfers leadership to another node.",
                 List.of(FaultVariant.of("Asks the leader to transfer leadership to another node.")
-                        .provedBy("the leader before and after")
-                        .momentary()
-                        .fewestNodes(2)
-                        .needs(Control.ADMINISTRATION, AdminControl::transferRefusal)
+                        .verifiedBy("the leader before and after")
+                        .instantaneous()
+                        .minNodes(2)
+                        .needs(Control.ADMINISTRATION, AdminControl::transferUnsupportedReason)
                         .parameters(PlannedFault.NODES)
                         .named(
                                 "transfer",
@@ -53,7 +53,7 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
     }
 
     private static Node next(PlannedFault planned, Controls controls, Random random) {
-        return controls.named(planned).stream()
+        return controls.namedNodes(planned).stream()
                 .findFirst()
                 .orElseGet(() -> controls.draw(Target.FOLLOWER, random).get(0));
     }
@@ -69,23 +69,23 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         String before = leader();
         try {
             admin.transferLeadership(to);
         } catch (FaultException e) {
-            throw new NotNowException(e);
+            throw new FaultSkippedException(e);
         }
-        String leader = Polling.until(to.name()::equals, this::leader, BETWEEN, LEADS_WITHIN);
+        String leader = Polling.until(to.name()::equals, this::leader, POLL_INTERVAL, TRANSFER_TIMEOUT);
         if (before.equals(to.name())) {
-            throw new NotNowException(to + " was already the leader");
+            throw new FaultSkippedException(to + " was already the leader");
         }
         if (!leader.equals(to.name())) {
-            throw new NotNowException("leadership did not move to " + to + " (current leader: " + leader + ")");
+            throw new FaultSkippedException("leadership did not move to " + to + " (current leader: " + leader + ")");
         }
         // One observation is enough: other faults may trigger another election before the next check.
-        return Healing.of(
-                () -> new Proof(
+        return ActiveFault.of(
+                () -> new Verification(
                         true,
                         "leader changed from " + before + " to " + leader,
                         Map.of("before", before, "leader", leader)),

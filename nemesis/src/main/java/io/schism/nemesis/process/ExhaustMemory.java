@@ -1,10 +1,10 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
 import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.Uninterrupted;
@@ -17,7 +17,7 @@ import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MemoryControl;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.time.Duration;
@@ -36,17 +36,17 @@ import java.util.function.Supplier;
  * the injection fails. The fault is skipped if another fault has stopped the node.
  */
 record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses processes) implements Fault {
-    private static final Duration KILLED_WITHIN = Duration.ofSeconds(10);
-    private static final Duration COUNTED_WITHIN = Duration.ofSeconds(1);
-    private static final Duration BETWEEN = Duration.ofMillis(20);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration COUNTER_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     static FaultFamily family() {
         return new FaultFamily(
                 "memory",
                 "Lowers the target's memory limit until it is OOM-killed, then restarts it.",
                 FaultVariant.of("Triggers an OOM kill of %s.")
-                        .provedBy("the kernel's OOM kill count")
-                        .needs(Control.MEMORY, MemoryControl::refusal)
+                        .verifiedBy("the kernel's OOM kill count")
+                        .needs(Control.MEMORY, MemoryControl::unsupportedReason)
                         .forEachTarget((planned, nodes, controls, random) ->
                                 new ExhaustMemory(nodes, controls.get(Control.MEMORY), controls.processes())));
     }
@@ -62,14 +62,14 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         for (Node node : nodes) {
             if (processes.stopped(node)) {
-                throw asksForNone(node);
+                throw alreadyStopped(node);
             }
         }
         try {
-            return exhausted(PerNode.of(nodes, memory::squeeze));
+            return awaitOomKills(PerNode.of(nodes, memory::limitBelowUsage));
         } catch (RuntimeException e) {
             // Some nodes may have been killed before the failure on another.
             Uninterrupted.run(() -> nodes.forEach(processes::restore));
@@ -77,19 +77,19 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
         }
     }
 
-    private Healing exhausted(PerNode<Squeezed> squeezed) {
-        PerNode<Hold> held;
+    private ActiveFault awaitOomKills(PerNode<MemoryLimit> limit) {
+        PerNode<Hold> holds;
         try {
-            nodes.forEach(node -> awaitDeath(node, squeezed.on(node)));
-            held = PerNode.of(nodes, processes::kill);
+            nodes.forEach(node -> awaitDeath(node, limit.on(node)));
+            holds = PerNode.of(nodes, processes::kill);
         } catch (RuntimeException e) {
-            Uninterrupted.run(squeezed::close);
+            Uninterrupted.run(limit::close);
             throw e;
         }
-        return Healing.of(
-                () -> Readings.of(nodes, node -> read(node, squeezed.on(node).kills())), () -> {
-                    squeezed.close();
-                    held.close();
+        return ActiveFault.of(
+                () -> Readings.of(nodes, node -> read(node, limit.on(node).kills())), () -> {
+                    limit.close();
+                    holds.close();
                 });
     }
 
@@ -100,25 +100,25 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
                 kills);
     }
 
-    private void awaitDeath(Node node, Squeezed squeezed) {
-        if (!within(KILLED_WITHIN, node, () -> processes.state(node) == State.DEAD)) {
+    private void awaitDeath(Node node, MemoryLimit limit) {
+        if (!within(KILL_TIMEOUT, node, () -> processes.state(node) == State.DEAD)) {
             throw processes.stopped(node)
-                    ? asksForNone(node)
-                    : new FaultException(node + " was not OOM-killed within " + KILLED_WITHIN.toSeconds()
+                    ? alreadyStopped(node)
+                    : new FaultException(node + " was not OOM-killed within " + KILL_TIMEOUT.toSeconds()
                             + " s; it did not allocate memory");
         }
         // The OOM kill counter may lag behind the process exit.
-        if (!within(COUNTED_WITHIN, node, () -> squeezed.kills() > 0)) {
-            throw asksForNone(node);
+        if (!within(COUNTER_TIMEOUT, node, () -> limit.kills() > 0)) {
+            throw alreadyStopped(node);
         }
     }
 
-    private static NotNowException asksForNone(Node node) {
-        return new NotNowException(node + " cannot be OOM-killed because something else killed or stopped it");
+    private static FaultSkippedException alreadyStopped(Node node) {
+        return new FaultSkippedException(node + " cannot be OOM-killed because something else killed or stopped it");
     }
 
     private static boolean within(Duration time, Node node, Supplier<Boolean> condition) {
-        boolean met = Polling.until(Boolean::booleanValue, condition, BETWEEN, time);
+        boolean met = Polling.until(Boolean::booleanValue, condition, POLL_INTERVAL, time);
         if (!met && Thread.currentThread().isInterrupted()) {
             throw new FaultException("interrupted while waiting for " + node + " to be killed");
         }

@@ -1,7 +1,7 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -32,8 +32,8 @@ record FreezeProcess(List<Node> nodes, SharedProcesses processes) implements Fau
                 "freeze",
                 "Freezes the target with the cgroup freezer, like a stalled virtual machine.",
                 FaultVariant.of("Freezes %s with the cgroup freezer.")
-                        .provedBy("the freezer state, read from the kernel")
-                        .needs(Control.FREEZER, FreezeControl::refusal)
+                        .verifiedBy("the freezer state, read from the kernel")
+                        .needs(Control.FREEZER, FreezeControl::unsupportedReason)
                         .forEachTarget(
                                 (planned, nodes, controls, random) -> new FreezeProcess(nodes, controls.processes())));
     }
@@ -49,9 +49,10 @@ record FreezeProcess(List<Node> nodes, SharedProcesses processes) implements Fau
     }
 
     @Override
-    public Healing inject() {
-        PerNode<Hold> held = PerNode.of(nodes, processes::freeze);
-        return Healing.of(() -> Readings.of(nodes, node -> processes.settled(node, () -> read(node))), held::close);
+    public ActiveFault inject() {
+        PerNode<Hold> holds = PerNode.of(nodes, processes::freeze);
+        return ActiveFault.of(
+                () -> Readings.of(nodes, node -> processes.settled(node, () -> read(node))), holds::close);
     }
 
     private Reading read(Node node) {

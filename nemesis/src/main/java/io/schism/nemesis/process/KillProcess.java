@@ -1,7 +1,7 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A process that does not exit or does not restart is reported. The verification fails if the node restarts on its own.
  * After SIGTERM, a leader may transfer leadership before it exits, which avoids an outage.
  */
-record KillProcess(boolean gently, List<Node> nodes, SharedProcesses processes) implements Fault {
+record KillProcess(boolean graceful, List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily killing() {
         return new FaultFamily(
                 "kill",
@@ -43,16 +43,16 @@ record KillProcess(boolean gently, List<Node> nodes, SharedProcesses processes) 
                 variants(true, "Stops %s with SIGTERM."));
     }
 
-    private static List<FaultVariant> variants(boolean gently, String summary) {
+    private static List<FaultVariant> variants(boolean graceful, String summary) {
         return FaultVariant.of(summary)
-                .provedBy("the exit of the old process")
+                .verifiedBy("the exit of the old process")
                 .forEachTarget(
-                        (planned, nodes, controls, random) -> new KillProcess(gently, nodes, controls.processes()));
+                        (planned, nodes, controls, random) -> new KillProcess(graceful, nodes, controls.processes()));
     }
 
     @Override
     public String name() {
-        return (gently ? "terminate " : "kill ") + Node.names(nodes);
+        return (graceful ? "terminate " : "kill ") + Node.names(nodes);
     }
 
     @Override
@@ -61,13 +61,13 @@ record KillProcess(boolean gently, List<Node> nodes, SharedProcesses processes) 
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         Map<Node, Long> alive = new LinkedHashMap<>();
         nodes.forEach(node -> processes.pid(node).ifPresent(pid -> alive.put(node, pid)));
         // Verify only nodes that were alive. A fault that is replacing a dead node may have to start it briefly.
-        List<Node> asked = alive.isEmpty() ? nodes : List.copyOf(alive.keySet());
-        PerNode<Hold> held = PerNode.of(nodes, gently ? processes::terminate : processes::kill);
-        return Healing.of(() -> Readings.of(asked, node -> read(node, alive.get(node))), held::close);
+        List<Node> nodesToVerify = alive.isEmpty() ? nodes : List.copyOf(alive.keySet());
+        PerNode<Hold> holds = PerNode.of(nodes, graceful ? processes::terminate : processes::kill);
+        return ActiveFault.of(() -> Readings.of(nodesToVerify, node -> read(node, alive.get(node))), holds::close);
     }
 
     private Reading read(Node node, @Nullable Long pid) {

@@ -1,7 +1,7 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -31,7 +31,7 @@ record PauseProcess(List<Node> nodes, SharedProcesses processes) implements Faul
                 "pause",
                 "Pauses the target with SIGSTOP. It keeps its connections and memory, and a leader still considers itself leader.",
                 FaultVariant.of("Pauses %s with SIGSTOP.")
-                        .provedBy("the state of the process, read from the operating system")
+                        .verifiedBy("the state of the process, read from the operating system")
                         .forEachTarget(
                                 (planned, nodes, controls, random) -> new PauseProcess(nodes, controls.processes())));
     }
@@ -47,9 +47,10 @@ record PauseProcess(List<Node> nodes, SharedProcesses processes) implements Faul
     }
 
     @Override
-    public Healing inject() {
-        PerNode<Hold> held = PerNode.of(nodes, processes::pause);
-        return Healing.of(() -> Readings.of(nodes, node -> processes.settled(node, () -> read(node))), held::close);
+    public ActiveFault inject() {
+        PerNode<Hold> holds = PerNode.of(nodes, processes::pause);
+        return ActiveFault.of(
+                () -> Readings.of(nodes, node -> processes.settled(node, () -> read(node))), holds::close);
     }
 
     private Reading read(Node node) {
@@ -57,10 +58,10 @@ record PauseProcess(List<Node> nodes, SharedProcesses processes) implements Faul
         if (processes.frozen(node)) {
             return new Reading(true, node + " is frozen by another fault", "frozen");
         }
-        return new Reading(state != State.RUNNING, node + " is " + word(state), word(state));
+        return new Reading(state != State.RUNNING, node + " is " + id(state), id(state));
     }
 
-    private static String word(State state) {
+    private static String id(State state) {
         return state.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -15,7 +15,7 @@ public final class ProcessFaults {
                 PauseProcess.family(),
                 FreezeProcess.family(),
                 RestartProcess.family(),
-                SlowProcessor.family(),
+                ThrottleCpu.family(),
                 ExhaustMemory.family(),
                 WipeNode.family(),
                 StopApiServer.family());

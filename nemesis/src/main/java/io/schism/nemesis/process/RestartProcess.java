@@ -1,7 +1,7 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -30,8 +30,8 @@ import java.util.Optional;
 record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
         List<FaultVariant> variants = new ArrayList<>(FaultVariant.of("Restarts %s right after a SIGKILL.")
-                .provedBy("the process IDs before and after")
-                .momentary()
+                .verifiedBy("the process IDs before and after")
+                .instantaneous()
                 .forEachTarget((planned, nodes, controls, random) -> new RestartProcess(nodes, controls.processes())));
         variants.add(RollingRestart.variant());
         return new FaultFamily(
@@ -49,13 +49,13 @@ record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fa
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         Map<Node, Optional<Long>> before = new HashMap<>();
         nodes.forEach(node -> before.put(node, processes.pid(node)));
-        PerNode<Hold> held = PerNode.of(nodes, processes::kill);
-        held.close();
+        PerNode<Hold> holds = PerNode.of(nodes, processes::kill);
+        holds.close();
         // Healing retries any node that failed to start.
-        return Healing.of(
+        return ActiveFault.of(
                 () -> Readings.of(nodes, node -> read(node, before)), () -> nodes.forEach(processes::restore));
     }
 

@@ -1,16 +1,16 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Plurals;
-import io.schism.nemesis.Proof;
-import io.schism.nemesis.Recurring;
+import io.schism.nemesis.RecurringTask;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.Recovery;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,14 +31,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * If a node is not healthy within 10 s, the restart continues with the next. A node that fails to start ends it.
  */
 record RollingRestart(List<Node> order, Duration gap, Controls controls) implements Fault {
-    private static final Duration SERVES_AGAIN = Duration.ofSeconds(10);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Parameter<Duration> GAP = Parameter.duration("gap", "500ms", "the wait between nodes");
 
     static FaultVariant variant() {
         return FaultVariant.of("Restarts one node at a time, waiting for each to become healthy.")
-                .provedBy("the process IDs before and after")
-                .from(Profile.NIGHTLY)
+                .verifiedBy("the process IDs before and after")
+                .minIntensity(Intensity.MEDIUM)
                 .parameters(GAP)
                 .named("rolling", (planned, nodes, controls, random) -> {
                     List<Node> order = new ArrayList<>(nodes);
@@ -59,9 +59,9 @@ record RollingRestart(List<Node> order, Duration gap, Controls controls) impleme
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         Map<Node, String> restarted = new ConcurrentHashMap<>();
-        Recurring roll = Recurring.start(name(), gap, round -> {
+        RecurringTask rollout = RecurringTask.start(name(), gap, round -> {
             Node node = order.get(round);
             Optional<Long> before = controls.processes().pid(node);
             controls.processes().restart(node);
@@ -69,22 +69,22 @@ record RollingRestart(List<Node> order, Duration gap, Controls controls) impleme
             if (!now.equals(before)) {
                 restarted.put(node, "pid " + now.map(String::valueOf).orElse("none"));
             }
-            Recovery.awaitWhileItRuns(controls, node, SERVES_AGAIN);
+            Recovery.awaitUnlessStopped(controls, node, RECOVERY_TIMEOUT);
             return round + 1 < order.size();
         });
-        return Healing.of(() -> proof(restarted, roll), () -> {
-            roll.close();
+        return ActiveFault.of(() -> verify(restarted, rollout), () -> {
+            rollout.close();
             order.forEach(controls.processes()::restore);
         });
     }
 
-    private Proof proof(Map<Node, String> restarted, Recurring roll) {
-        Map<String, Object> measures = new LinkedHashMap<>();
-        restarted.forEach((node, pid) -> measures.put(node.name(), pid));
-        return new Proof(
-                !restarted.isEmpty() && roll.failure().isEmpty(),
+    private Verification verify(Map<Node, String> restarted, RecurringTask rollout) {
+        Map<String, Object> measurements = new LinkedHashMap<>();
+        restarted.forEach((node, pid) -> measurements.put(node.name(), pid));
+        return new Verification(
+                !restarted.isEmpty() && rollout.failure().isEmpty(),
                 restarted.size() + " of " + Plurals.count(order.size(), "node") + " restarted with a new pid"
-                        + roll.failureInWords(),
-                measures);
+                        + rollout.failureSuffix(),
+                measurements);
     }
 }

@@ -1,10 +1,10 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
@@ -40,18 +40,18 @@ record StopApiServer(Signal signal, List<Node> nodes, ApiServerControl servers) 
                 "api-server",
                 "Kills or pauses the Kubernetes API servers in front of the target.",
                 List.of(
-                        described("Kills API servers with SIGKILL. They restart after 1 s with an empty cache.")
-                                .momentary()
+                        builder("Kills API servers with SIGKILL. They restart after 1 s with an empty cache.")
+                                .instantaneous()
                                 .named("kill", sending(Signal.KILL)),
-                        described("Pauses API servers with SIGSTOP, so their caches become stale.")
+                        builder("Pauses API servers with SIGSTOP, so their caches become stale.")
                                 .named("pause", sending(Signal.STOP))));
     }
 
-    private static FaultVariant.Builder described(String summary) {
+    private static FaultVariant.Builder builder(String summary) {
         return FaultVariant.of(summary)
-                .provedBy("the state of the process, read from the operating system")
+                .verifiedBy("the state of the process, read from the operating system")
                 .onlyOnDemand("few clusters under test have API servers")
-                .needs(Control.API_SERVERS, ApiServerControl::refusal)
+                .needs(Control.API_SERVERS, ApiServerControl::unsupportedReason)
                 .targets(Target.values());
     }
 
@@ -71,18 +71,19 @@ record StopApiServer(Signal signal, List<Node> nodes, ApiServerControl servers) 
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         Map<Node, Long> pids = new LinkedHashMap<>();
         nodes.forEach(node -> servers.pid(node)
                 .filter(pid -> servers.state(pid) == State.RUNNING)
                 .ifPresent(pid -> pids.put(node, pid)));
         if (pids.isEmpty()) {
-            throw new NotNowException("no API server of " + Node.names(nodes) + " was running");
+            throw new FaultSkippedException("no API server of " + Node.names(nodes) + " was running");
         }
-        List<Node> hit = List.copyOf(pids.keySet());
-        PerNode<Stopped> stopped = PerNode.of(hit, node -> stop(Objects.requireNonNull(pids.get(node))));
-        Proof proof = Readings.of(hit, node -> read(node, stopped.on(node).pid()));
-        return Healing.of(() -> proof, stopped::close);
+        List<Node> targets = List.copyOf(pids.keySet());
+        PerNode<Stopped> stopped = PerNode.of(targets, node -> stop(Objects.requireNonNull(pids.get(node))));
+        Verification verification =
+                Readings.of(targets, node -> read(node, stopped.on(node).pid()));
+        return ActiveFault.of(() -> verification, stopped::close);
     }
 
     private Stopped stop(long pid) {
@@ -92,11 +93,11 @@ record StopApiServer(Signal signal, List<Node> nodes, ApiServerControl servers) 
 
     private Reading read(Node node, long pid) {
         State state = servers.state(pid);
-        String word = state.name().toLowerCase(Locale.ROOT);
+        String stateName = state.name().toLowerCase(Locale.ROOT);
         return new Reading(
                 signal == Signal.KILL ? state == State.DEAD : state != State.RUNNING,
-                "the API server of " + node + ", pid " + pid + ", is " + word,
-                word);
+                "the API server of " + node + ", pid " + pid + ", is " + stateName,
+                stateName);
     }
 
     private record Stopped(long pid, ApiServerControl servers) implements AutoCloseable {

@@ -1,19 +1,19 @@
 package io.schism.nemesis.process;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
 import io.schism.nemesis.Plurals;
-import io.schism.nemesis.Proof;
 import io.schism.nemesis.Uninterrupted;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.Recovery;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.schedule.Profile;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MembershipControl;
@@ -38,10 +38,10 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
                 "wipe",
                 "Simulates replacing a machine and its disk: the node is killed, removed, wiped and added back with no data.",
                 FaultVariant.of("Replaces %s with an empty member.")
-                        .provedBy("the number of bytes deleted")
-                        .from(Profile.NIGHTLY)
-                        .fewestNodes(3)
-                        .needs(Control.MEMBERSHIP, MembershipControl::refusal)
+                        .verifiedBy("the number of bytes deleted")
+                        .minIntensity(Intensity.MEDIUM)
+                        .minNodes(3)
+                        .needs(Control.MEMBERSHIP, MembershipControl::unsupportedReason)
                         .forEach(
                                 List.of(Target.ONE, Target.FOLLOWER, Target.LEADER),
                                 (planned, nodes, controls, random) ->
@@ -55,50 +55,50 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
 
     @Override
     public Impact impact() {
-        return Impact.doubtful(List.of(node));
+        return Impact.dataAtRisk(List.of(node));
     }
 
     @Override
-    public Healing inject() {
-        Hold dead = controls.processes().kill(node);
+    public ActiveFault inject() {
+        Hold killHold = controls.processes().kill(node);
         try {
             membership.remove(node);
         } catch (FaultException e) {
-            Uninterrupted.run(dead::close);
-            throw new NotNowException(e);
+            Uninterrupted.run(killHold::close);
+            throw new FaultSkippedException(e);
         }
-        Replacement replacement = new Replacement(dead);
+        Replacement replacement = new Replacement(killHold);
         replacement.tryToReadmit();
         return replacement;
     }
 
     /** The wiped node. Its data is gone, so adding it back is retried until it succeeds. */
-    private final class Replacement implements Healing {
-        private final Hold dead;
-        private long wiped;
+    private final class Replacement implements ActiveFault {
+        private final Hold killHold;
+        private long wipedBytes;
         private boolean readmitted;
-        private String standing = "it was added back as an empty member";
+        private String status = "it was added back as an empty member";
 
-        Replacement(Hold dead) {
-            this.dead = dead;
+        Replacement(Hold killHold) {
+            this.killHold = killHold;
         }
 
         void tryToReadmit() {
             try {
-                wiped = membership.discard(node);
+                wipedBytes = membership.discard(node);
                 membership.readmit(node);
                 readmitted = true;
             } catch (FaultException e) {
-                standing = "it could not be added back yet: " + e.getMessage();
+                status = "it could not be added back yet: " + e.getMessage();
             }
         }
 
         @Override
-        public Proof prove() {
-            return new Proof(
-                    wiped > 0,
-                    Plurals.count(wiped, "byte") + " deleted on " + node + "; " + standing,
-                    Map.of("bytes", wiped));
+        public Verification verify() {
+            return new Verification(
+                    wipedBytes > 0,
+                    Plurals.count(wipedBytes, "byte") + " deleted on " + node + "; " + status,
+                    Map.of("bytes", wipedBytes));
         }
 
         @Override
@@ -107,7 +107,7 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
                 membership.readmit(node);
                 readmitted = true;
             }
-            dead.close();
+            killHold.close();
             Recovery.require(controls, node, "it was wiped and started");
         }
     }

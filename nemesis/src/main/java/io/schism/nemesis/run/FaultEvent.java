@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
@@ -21,7 +21,7 @@ import java.util.Map;
  *
  * @param planned the plan entry
  * @param time nanoseconds since the start of the run: when the effect began for {@link Begun}, when it ended for
- *     {@link Healed}, and when the injection started for {@link Problem.Kind#HALF_DONE}
+ *     {@link Healed}, and when the injection started for {@link Problem.Kind#PARTIALLY_INJECTED}
  * @param name the fault's display name, or its label if no targets have been chosen yet
  * @param targets the targeted nodes
  * @param what the event's type and details
@@ -34,7 +34,7 @@ public record FaultEvent(
         long time,
         String name,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> targets,
-        @JsonUnwrapped What what) {
+        @JsonUnwrapped Details what) {
     public FaultEvent {
         targets = List.copyOf(targets);
     }
@@ -52,7 +52,7 @@ public record FaultEvent(
     }
 
     /** The type-specific part of an event. */
-    public sealed interface What permits Planned, Skipped, Begun, Evidence, Healed, Problem {
+    public sealed interface Details permits Planned, Skipped, Begun, Evidence, Healed, Problem {
         /** Returns the stable id of the event. */
         String event();
     }
@@ -63,7 +63,7 @@ public record FaultEvent(
             Duration hold,
             long seed,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> parameters)
-            implements What {
+            implements Details {
         @Override
         public String event() {
             return "planned";
@@ -75,7 +75,7 @@ public record FaultEvent(
     }
 
     /** The fault was skipped, for example because it would have broken the quorum or the run ended first. */
-    public record Skipped(@JsonProperty("reason") String why) implements What {
+    public record Skipped(@JsonProperty("reason") String reason) implements Details {
         @Override
         public String event() {
             return "skipped";
@@ -97,7 +97,7 @@ public record FaultEvent(
             Map<String, Object> before,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> down,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> cut)
-            implements What {
+            implements Details {
         @Override
         public String event() {
             return "begun";
@@ -125,17 +125,17 @@ public record FaultEvent(
 
     /** The fault's effect was measured. {@code measures} holds the values that the message describes. */
     public record Evidence(
-            @JsonProperty("verified") boolean happened,
-            @JsonProperty("message") String sentence,
-            @JsonProperty("measurements") Map<String, Object> measures)
-            implements What {
+            @JsonProperty("verified") boolean verified,
+            @JsonProperty("message") String message,
+            @JsonProperty("measurements") Map<String, Object> measurements)
+            implements Details {
         @Override
         public String event() {
             return "evidence";
         }
 
-        public Evidence(Proof proof) {
-            this(proof.happened(), proof.sentence(), proof.measures());
+        public Evidence(Verification verification) {
+            this(verification.verified(), verification.message(), verification.measurements());
         }
     }
 
@@ -145,7 +145,7 @@ public record FaultEvent(
      * @param latency the time from the start of healing to the end of the effect
      * @param attempts the number of healing attempts
      */
-    public record Healed(Duration latency, int attempts) implements What {
+    public record Healed(Duration latency, int attempts) implements Details {
         @Override
         public String event() {
             return "healed";

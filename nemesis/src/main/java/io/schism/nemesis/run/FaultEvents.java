@@ -1,10 +1,10 @@
 package io.schism.nemesis.run;
 
 import io.schism.nemesis.run.FaultEvent.Begun;
+import io.schism.nemesis.run.FaultEvent.Details;
 import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.FaultEvent.Planned;
 import io.schism.nemesis.run.FaultEvent.Skipped;
-import io.schism.nemesis.run.FaultEvent.What;
 import io.schism.nemesis.run.NemesisSummary.Missed;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.target.Node;
@@ -27,8 +27,8 @@ final class FaultEvents {
     private final List<Problem> problems = new ArrayList<>();
     private final Map<String, List<Duration>> latencies = new LinkedHashMap<>();
     private final List<Missed> missed = new ArrayList<>();
-    private final Set<String> happened = new HashSet<>();
-    private int proved;
+    private final Set<String> injectedFamilies = new HashSet<>();
+    private int verified;
 
     FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
         this.clock = clock;
@@ -41,39 +41,39 @@ final class FaultEvents {
     }
 
     /** Records an event at the current time. */
-    synchronized void event(PlannedFault fault, String name, List<Node> targets, What what) {
-        tell(new FaultEvent(fault, now(), name, targets, what));
+    synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
+        emit(new FaultEvent(fault, now(), name, targets, details));
     }
 
     /** Records that a fault became active at the given time. */
     synchronized void begun(PlannedFault fault, long time, String name, List<Node> targets, Begun begun) {
         latencies.computeIfAbsent(fault.fault(), family -> new ArrayList<>()).add(begun.latency());
-        tell(new FaultEvent(fault, time, name, targets, begun));
+        emit(new FaultEvent(fault, time, name, targets, begun));
     }
 
-    synchronized void proved(PlannedFault fault) {
-        proved++;
-        happened.add(fault.fault());
+    synchronized void verified(PlannedFault fault) {
+        verified++;
+        injectedFamilies.add(fault.fault());
     }
 
     /** Records that an injected fault showed no measurable effect. */
-    synchronized void unproved(PlannedFault fault, String name, String why) {
-        missed.add(new Missed(fault.fault(), name, true, why));
+    synchronized void unverified(PlannedFault fault, String name, String reason) {
+        missed.add(new Missed(fault.fault(), name, true, reason));
     }
 
-    synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String why) {
-        missed.add(new Missed(fault.fault(), name, false, why));
-        event(fault, name, targets, new Skipped(why));
+    synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
+        missed.add(new Missed(fault.fault(), name, false, reason));
+        event(fault, name, targets, new Skipped(reason));
     }
 
     /** Records that a fault was certainly active but had no activity to affect. */
-    synchronized void idle(PlannedFault fault, String name, String why) {
-        unproved(fault, name, why);
-        happened.add(fault.fault());
+    synchronized void idle(PlannedFault fault, String name, String reason) {
+        unverified(fault, name, reason);
+        injectedFamilies.add(fault.fault());
     }
 
-    synchronized void problem(PlannedFault fault, String name, List<Node> targets, Problem.Kind kind, String sentence) {
-        Problem problem = new Problem(fault.id(), kind, sentence);
+    synchronized void problem(PlannedFault fault, String name, List<Node> targets, Problem.Kind kind, String message) {
+        Problem problem = new Problem(fault.id(), kind, message);
         problems.add(problem);
         event(fault, name, targets, problem);
     }
@@ -82,35 +82,36 @@ final class FaultEvents {
      * Records an injection that failed after it began destroying data. Listed first, because it may explain all other
      * problems.
      */
-    synchronized void halfDone(PlannedFault fault, long since, String name, List<Node> targets, String why) {
-        Problem problem =
-                new Problem(fault.id(), Problem.Kind.HALF_DONE, name + " was only partially injected: " + why);
+    synchronized void partiallyInjected(
+            PlannedFault fault, long since, String name, List<Node> targets, String reason) {
+        Problem problem = new Problem(
+                fault.id(), Problem.Kind.PARTIALLY_INJECTED, name + " was only partially injected: " + reason);
         problems.add(0, problem);
-        tell(new FaultEvent(fault, since, name, targets, problem));
+        emit(new FaultEvent(fault, since, name, targets, problem));
     }
 
     /** Records a failure of the nemesis itself. */
-    synchronized void broken(String sentence) {
-        problems.add(new Problem(0, Problem.Kind.DIED, sentence));
+    synchronized void nemesisFailed(String message) {
+        problems.add(new Problem(0, Problem.Kind.DIED, message));
     }
 
     synchronized NemesisSummary summary() {
         return new NemesisSummary(
                 count(Planned.class),
                 count(Begun.class),
-                proved,
+                verified,
                 count(Healed.class),
                 missed,
-                happened,
+                injectedFamilies,
                 problems,
                 latencies);
     }
 
-    private int count(Class<? extends What> what) {
-        return counts.getOrDefault(what, 0);
+    private int count(Class<? extends Details> details) {
+        return counts.getOrDefault(details, 0);
     }
 
-    private void tell(FaultEvent event) {
+    private void emit(FaultEvent event) {
         counts.merge(event.what().getClass(), 1, Integer::sum);
         try {
             listener.accept(event);

@@ -1,18 +1,18 @@
 package io.schism.nemesis.run;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.HalfDoneException;
-import io.schism.nemesis.Healing;
-import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.run.ActiveFaults.Admission;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Evidence;
 import io.schism.nemesis.run.FaultEvent.Healed;
-import io.schism.nemesis.run.FaultsInForce.Room;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
@@ -29,22 +29,22 @@ import org.jspecify.annotations.Nullable;
 /** Runs one planned fault on its own thread, from choosing the targets to healing. */
 final class FaultRun implements Runnable {
     /** Maximum number of attempts to choose targets that are not already down and do not break the quorum. */
-    private static final int DRAWS = 20;
+    private static final int MAX_TARGET_ATTEMPTS = 20;
 
-    private static final Duration BETWEEN_PROOFS = Duration.ofMillis(200);
-    private static final int FURTHER_QUESTIONS = 2;
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+    private static final Duration VERIFY_INTERVAL = Duration.ofMillis(200);
+    private static final int MAX_VERIFY_RETRIES = 2;
+    private static final Duration HEAL_RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final PlannedFault planned;
     private final FaultVariant variant;
     private final Controls controls;
     private final NemesisOptions options;
-    private final FaultsInForce inForce;
+    private final ActiveFaults activeFaults;
     private final FaultEvents events;
     private final CountDownLatch stopping;
     private volatile String name;
-    private volatile List<Node> victims = List.of();
+    private volatile List<Node> targets = List.of();
     private volatile boolean unhealed;
     /**
      * Zero while no injection is running. An injection that timed out may continue, and is healed if it takes effect.
@@ -54,21 +54,21 @@ final class FaultRun implements Runnable {
      * The number of consecutive measurement errors. An error is inconclusive, because another fault may hold the node's
      * lock.
      */
-    private int unanswered;
+    private int measurementErrors;
 
     FaultRun(
             PlannedFault planned,
             FaultVariant variant,
             Controls controls,
             NemesisOptions options,
-            FaultsInForce inForce,
+            ActiveFaults activeFaults,
             FaultEvents events,
             CountDownLatch stopping) {
         this.planned = planned;
         this.variant = variant;
         this.controls = controls;
         this.options = options;
-        this.inForce = inForce;
+        this.activeFaults = activeFaults;
         this.events = events;
         this.stopping = stopping;
         this.name = planned.label();
@@ -77,10 +77,10 @@ final class FaultRun implements Runnable {
     @Override
     public void run() {
         try {
-            choose().ifPresent(this::carryOut);
-        } catch (NotNowException e) {
+            choose().ifPresent(this::execute);
+        } catch (FaultSkippedException e) {
             skip(String.valueOf(e.getMessage()));
-        } catch (HalfDoneException e) {
+        } catch (PartialInjectionException e) {
             unhealed = true; // already reported
         } catch (FaultException e) {
             problem(Problem.Kind.NOT_INJECTED, e.getMessage());
@@ -88,68 +88,69 @@ final class FaultRun implements Runnable {
             awaitInjection();
             // An unhealed fault stays registered, so that later faults account for its impact.
             if (!unhealed) {
-                inForce.leave(planned.id());
+                activeFaults.remove(planned.id());
             }
         }
     }
 
     private Optional<Fault> choose() {
         Random random = new Random(planned.seed());
-        Room room = Room.FREE;
-        for (int draw = 0; draw < DRAWS; draw++) {
+        Admission admission = Admission.ADMITTED;
+        for (int draw = 0; draw < MAX_TARGET_ATTEMPTS; draw++) {
             if (stopping.getCount() == 0) {
                 skip(Nemesis.ENDED_FIRST);
                 return Optional.empty();
             }
-            Fault fault = Bounded.call(
+            Fault fault = TimedCall.call(
                     "choosing targets for " + planned.label(),
-                    options.injectLimit(),
+                    options.injectTimeout(),
                     () -> variant.create(planned, controls, random),
                     tooLate -> {});
-            room = inForce.enter(planned.id(), fault.impact(), controls.nodes(), planned.get(PlannedFault.KEEP_QUORUM));
-            if (room == Room.FREE) {
+            admission = activeFaults.tryAdd(
+                    planned.id(), fault.impact(), controls.nodes(), planned.get(PlannedFault.KEEP_QUORUM));
+            if (admission == Admission.ADMITTED) {
                 name = fault.name();
-                victims = fault.impact().targets();
+                targets = fault.impact().targets();
                 return Optional.of(fault);
             }
         }
-        skip(room.why());
+        skip(admission.reason());
         return Optional.empty();
     }
 
-    private void carryOut(Fault fault) {
+    private void execute(Fault fault) {
         Map<String, Object> before = before(fault);
-        long decided = events.now();
+        long startNanos = events.now();
         injecting = new CountDownLatch(1);
-        Healing healing = Bounded.call(
+        ActiveFault activeFault = TimedCall.call(
                 name,
-                options.injectLimit().plus(fault.waits()),
-                () -> injected(fault, decided),
-                late -> healLate(fault, late, decided),
+                options.injectTimeout().plus(fault.extraTimeout()),
+                () -> inject(fault, startNanos),
+                late -> healLate(fault, late, startNanos),
                 injecting::countDown);
         try {
-            begun(fault, decided, before);
-            proveAndHold(healing);
+            begun(fault, startNanos, before);
+            verifyAndHold(activeFault);
         } finally {
-            heal(healing);
+            heal(activeFault);
         }
     }
 
     /** Injects the fault. Reports a partial injection here, because the caller may already have timed out. */
-    private Healing injected(Fault fault, long decided) {
+    private ActiveFault inject(Fault fault, long startNanos) {
         try {
             return fault.inject();
-        } catch (HalfDoneException e) {
-            events.halfDone(planned, decided, name, victims, String.valueOf(e.getMessage()));
+        } catch (PartialInjectionException e) {
+            events.partiallyInjected(planned, startNanos, name, targets, String.valueOf(e.getMessage()));
             throw e;
         }
     }
 
-    private void begun(Fault fault, long decided, Map<String, Object> before) {
+    private void begun(Fault fault, long startNanos, Map<String, Object> before) {
         long effect = events.now();
-        Duration late = Duration.ofNanos(decided).minus(planned.at());
-        Begun begun = new Begun(Duration.ofNanos(effect - decided), late, before, fault.impact());
-        events.begun(planned, effect, name, victims, begun);
+        Duration late = Duration.ofNanos(startNanos).minus(planned.at());
+        Begun begun = new Begun(Duration.ofNanos(effect - startNanos), late, before, fault.impact());
+        events.begun(planned, effect, name, targets, begun);
     }
 
     /**
@@ -158,10 +159,10 @@ final class FaultRun implements Runnable {
     private Map<String, Object> before(Fault fault) {
         Map<String, Object> states = new LinkedHashMap<>();
         try {
-            states.putAll(Bounded.call(
-                    "reading the state before " + name, options.proveLimit(), this::states, tooLate -> {}));
-            states.putAll(Bounded.call(
-                    "reading the state before " + name, options.proveLimit(), fault::before, tooLate -> {}));
+            states.putAll(TimedCall.call(
+                    "reading the state before " + name, options.verifyTimeout(), this::states, tooLate -> {}));
+            states.putAll(TimedCall.call(
+                    "reading the state before " + name, options.verifyTimeout(), fault::stateBefore, tooLate -> {}));
         } catch (FaultException e) {
             states.put("unseen", String.valueOf(e.getMessage())); // inject the fault anyway
         }
@@ -170,94 +171,96 @@ final class FaultRun implements Runnable {
 
     private Map<String, Object> states() {
         Map<String, Object> states = new LinkedHashMap<>();
-        for (Node victim : victims) {
-            states.put(victim.name(), controls.processes().state(victim).name().toLowerCase(Locale.ROOT));
+        for (Node target : targets) {
+            states.put(target.name(), controls.processes().state(target).name().toLowerCase(Locale.ROOT));
         }
         return states;
     }
 
-    private void proveAndHold(Healing healing) {
+    private void verifyAndHold(ActiveFault activeFault) {
         long end = System.nanoTime() + planned.hold().toNanos();
-        long patience = end + options.proofPatience().toNanos();
-        long looked = System.nanoTime();
-        Proof proof = prove(healing);
-        Proof told = null;
+        long verifyDeadline = end + options.verifyGracePeriod().toNanos();
+        long lastCheck = System.nanoTime();
+        Verification verification = verify(activeFault);
+        Verification reported = null;
         while (true) {
             // Extend the verification deadline while another fault masks this one.
             long now = System.nanoTime();
-            if (inForce.hide(planned.id())) {
-                patience += now - looked;
+            if (activeFaults.isMasked(planned.id())) {
+                verifyDeadline += now - lastCheck;
             }
-            looked = now;
-            if (proof.happened() && told == null) {
-                evidence(proof);
-                told = proof;
+            lastCheck = now;
+            if (verification.verified() && reported == null) {
+                evidence(verification);
+                reported = verification;
             }
             // Once verified, measure again only at the end of the hold. Retry if that fails, because a strobing clock
             // is correct half of the time.
-            long left = (proof.happened() || proof.idle() ? end : patience) - System.nanoTime();
-            long nap = proof.happened() ? left : Math.min(left, BETWEEN_PROOFS.toNanos());
-            boolean askedEnough = unanswered == 0 || unanswered > FURTHER_QUESTIONS;
-            if ((left <= 0 && askedEnough) || stopped(nap)) {
+            long remaining =
+                    (verification.verified() || verification.idle() ? end : verifyDeadline) - System.nanoTime();
+            long sleepNanos = verification.verified() ? remaining : Math.min(remaining, VERIFY_INTERVAL.toNanos());
+            boolean retriesDone = measurementErrors == 0 || measurementErrors > MAX_VERIFY_RETRIES;
+            if ((remaining <= 0 && retriesDone) || stopped(sleepNanos)) {
                 break;
             }
-            proof = prove(healing);
+            verification = verify(activeFault);
         }
-        judge(proof, told);
+        recordOutcome(verification, reported);
     }
 
     /** Records the final verification result, just before healing. */
-    private void judge(Proof last, @Nullable Proof told) {
-        if (!last.equals(told)) {
+    private void recordOutcome(Verification last, @Nullable Verification reported) {
+        if (!last.equals(reported)) {
             evidence(last);
         }
-        if (last.happened()) {
-            events.proved(planned);
-        } else if (told == null && last.idle()) {
-            events.idle(planned, name, last.sentence());
-        } else if (told == null) {
+        if (last.verified()) {
+            events.verified(planned);
+        } else if (reported == null && last.idle()) {
+            events.idle(planned, name, last.message());
+        } else if (reported == null) {
             // The fault had nothing to affect, or the run ended first. Report that it did not happen.
-            events.unproved(planned, name, "no measurable effect: " + last.sentence());
+            events.unverified(planned, name, "no measurable effect: " + last.message());
         } else {
-            problem(Problem.Kind.NOT_PROVED, name + " ended before it was healed: " + last.sentence());
+            problem(Problem.Kind.NOT_VERIFIED, name + " ended before it was healed: " + last.message());
         }
     }
 
-    private Proof prove(Healing healing) {
+    private Verification verify(ActiveFault activeFault) {
         try {
-            Proof proof = Bounded.call("verifying " + name, options.proveLimit(), healing::prove, tooLate -> {});
-            unanswered = 0;
-            return proof;
+            Verification verification =
+                    TimedCall.call("verifying " + name, options.verifyTimeout(), activeFault::verify, tooLate -> {});
+            measurementErrors = 0;
+            return verification;
         } catch (FaultException e) {
-            unanswered++;
-            return new Proof(false, String.valueOf(e.getMessage()), Map.of());
+            measurementErrors++;
+            return new Verification(false, String.valueOf(e.getMessage()), Map.of());
         }
     }
 
-    private void evidence(Proof proof) {
-        events.event(planned, name, victims, new Evidence(proof));
+    private void evidence(Verification verification) {
+        events.event(planned, name, targets, new Evidence(verification));
     }
 
-    private void heal(Healing healing) {
-        long decided = events.now();
-        long giveUp = System.nanoTime() + options.healPatience().toNanos();
+    private void heal(ActiveFault activeFault) {
+        long startNanos = events.now();
+        long healDeadline = System.nanoTime() + options.healRetryTimeout().toNanos();
         for (int attempt = 1; ; attempt++) {
             // An interrupt asks this thread to stop, but it must heal the fault first.
             boolean interrupted = Thread.interrupted();
             try {
-                Bounded.call("healing " + name, options.healLimit(), () -> closed(healing), tooLate -> {});
-                events.event(planned, name, victims, new Healed(Duration.ofNanos(events.now() - decided), attempt));
+                TimedCall.call("healing " + name, options.healTimeout(), () -> closed(activeFault), tooLate -> {});
+                events.event(planned, name, targets, new Healed(Duration.ofNanos(events.now() - startNanos), attempt));
                 return;
             } catch (FaultException e) {
                 Optional<String> lost = controls.cluster().lost();
-                if (lost.isPresent() || System.nanoTime() > giveUp) {
+                if (lost.isPresent() || System.nanoTime() > healDeadline) {
                     unhealed = true;
                     problem(
                             Problem.Kind.NOT_HEALED,
                             name + " could not be healed: " + lost.orElse(String.valueOf(e.getMessage())));
                     return;
                 }
-                Polling.sleep(BETWEEN_ATTEMPTS);
+                Polling.sleep(HEAL_RETRY_INTERVAL);
             } finally {
                 if (interrupted) {
                     Thread.currentThread().interrupt();
@@ -275,7 +278,7 @@ final class FaultRun implements Runnable {
         boolean interrupted = false;
         while (true) {
             try {
-                if (injecting.await(BETWEEN_LOOKS.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (injecting.await(POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
                     break;
                 }
                 if (controls.cluster().lost().isPresent()) {
@@ -292,16 +295,16 @@ final class FaultRun implements Runnable {
     }
 
     /** Heals an injection that took effect after its timeout. Runs on the injection's thread. */
-    private void healLate(Fault fault, Healing healing, long decided) {
+    private void healLate(Fault fault, ActiveFault activeFault, long startNanos) {
         try {
-            begun(fault, decided, Map.of());
+            begun(fault, startNanos, Map.of());
         } finally {
-            heal(healing);
+            heal(activeFault);
         }
     }
 
-    private static boolean closed(Healing healing) {
-        healing.close();
+    private static boolean closed(ActiveFault activeFault) {
+        activeFault.close();
         return true;
     }
 
@@ -314,11 +317,11 @@ final class FaultRun implements Runnable {
         }
     }
 
-    private void skip(String why) {
-        events.skipped(planned, name, victims, why);
+    private void skip(String reason) {
+        events.skipped(planned, name, targets, reason);
     }
 
-    private void problem(Problem.Kind kind, @Nullable String sentence) {
-        events.problem(planned, name, victims, kind, String.valueOf(sentence));
+    private void problem(Problem.Kind kind, @Nullable String message) {
+        events.problem(planned, name, targets, kind, String.valueOf(message));
     }
 }

@@ -27,15 +27,15 @@ public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
 
     /** Time for clients to reconnect, so that the next scenario hits a cluster under load. */
-    private static final Duration BETWEEN_AIMS = Duration.ofMillis(700);
+    private static final Duration SCENARIO_GAP = Duration.ofMillis(700);
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final FaultCatalog catalog;
     private final Controls controls;
     private final NemesisOptions options;
     private final FaultEvents events;
-    private final FaultsInForce inForce = new FaultsInForce();
+    private final ActiveFaults activeFaults = new ActiveFaults();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
@@ -65,7 +65,7 @@ public final class Nemesis implements AutoCloseable {
      */
     public void start(Plan plan) {
         catalog.check(plan, controls);
-        refuseSecondStart();
+        checkNotStarted();
         announce(plan);
         launch("nemesis", () -> dispatch(plan));
     }
@@ -75,21 +75,22 @@ public final class Nemesis implements AutoCloseable {
      * recovered or the recovery deadline has passed. Faults are logged as planned when they are scheduled, so the event
      * log is a replayable plan.
      */
-    public void start(Aiming aiming, Aiming.Seen seen) {
-        refuseSecondStart();
+    public void start(ScenarioScheduler scheduler, ScenarioScheduler.Feedback feedback) {
+        checkNotStarted();
         launch("nemesis", () -> {
-            boolean stopped = stoppedBefore(aiming.begin());
+            boolean stopped = stoppedBefore(scheduler.startTime());
             while (!stopped) {
-                Plan plan = aiming.next(this::now, seen);
+                Plan plan = scheduler.next(this::now, feedback);
                 if (plan.faults().isEmpty()) {
                     return;
                 }
                 int first = threads.size();
                 dispatchInOrder(plan);
                 awaitUnlessStopped(() -> endedFrom(first));
-                Duration patience = aiming.waitsUntil(now());
-                Duration rested = Collections.min(List.of(now().plus(BETWEEN_AIMS), patience));
-                awaitUnlessStopped(() -> now().compareTo(rested) > 0 && (now().compareTo(patience) > 0 || recovered()));
+                Duration recoveryDeadline = scheduler.recoveryDeadline(now());
+                Duration earliestStart = Collections.min(List.of(now().plus(SCENARIO_GAP), recoveryDeadline));
+                awaitUnlessStopped(() ->
+                        now().compareTo(earliestStart) > 0 && (now().compareTo(recoveryDeadline) > 0 || recovered()));
                 stopped = stopping.getCount() == 0;
             }
         });
@@ -102,12 +103,12 @@ public final class Nemesis implements AutoCloseable {
     private void dispatchInOrder(Plan plan) {
         Duration late = Duration.ZERO;
         for (PlannedFault fault : plan.faults()) {
-            Plan one = new Plan(List.of(fault.later(late)));
-            int begun = summary().begun();
+            Plan one = new Plan(List.of(fault.delayedBy(late)));
+            int begun = summary().injected();
             int first = threads.size();
             announce(one);
             dispatch(one);
-            awaitUnlessStopped(() -> summary().begun() > begun || endedFrom(first));
+            awaitUnlessStopped(() -> summary().injected() > begun || endedFrom(first));
             late = Duration.ofMillis(Math.max(0, now().minus(fault.at()).toMillis()));
         }
     }
@@ -123,9 +124,9 @@ public final class Nemesis implements AutoCloseable {
     }
 
     private void awaitUnlessStopped(BooleanSupplier condition) {
-        boolean over = false;
-        while (!over) {
-            over = stoppedBefore(now().plus(BETWEEN_LOOKS)) || condition.getAsBoolean();
+        boolean done = false;
+        while (!done) {
+            done = stoppedBefore(now().plus(POLL_INTERVAL)) || condition.getAsBoolean();
         }
     }
 
@@ -133,7 +134,7 @@ public final class Nemesis implements AutoCloseable {
         return Duration.ofNanos(events.now());
     }
 
-    private void refuseSecondStart() {
+    private void checkNotStarted() {
         if (!threads.isEmpty()) {
             throw new IllegalStateException("this nemesis has already been started; create one per run");
         }
@@ -148,12 +149,12 @@ public final class Nemesis implements AutoCloseable {
      *
      * @return false on timeout
      */
-    public boolean await(Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
+    public boolean await(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         boolean interrupted = false;
         for (int i = 0; i < threads.size(); i++) {
             // Thread 0 is the dispatcher; no threads are added after it ends.
-            interrupted |= joined(threads.get(i), deadline);
+            interrupted |= joinUninterruptibly(threads.get(i), deadline);
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -167,12 +168,12 @@ public final class Nemesis implements AutoCloseable {
      */
     public void stop() {
         stopping.countDown();
-        Duration limit = options.end();
-        if (!await(limit)) {
+        Duration timeout = options.stopTimeout();
+        if (!await(timeout)) {
             threads.stream()
                     .filter(Thread::isAlive)
-                    .forEach(thread ->
-                            events.broken(thread.getName() + " did not stop within " + limit.toSeconds() + " s"));
+                    .forEach(thread -> events.nemesisFailed(
+                            thread.getName() + " did not stop within " + timeout.toSeconds() + " s"));
         }
     }
 
@@ -198,7 +199,7 @@ public final class Nemesis implements AutoCloseable {
                     catalog.variant(fault.fault(), fault.variant()),
                     controls,
                     options,
-                    inForce,
+                    activeFaults,
                     events,
                     stopping);
             launch("nemesis fault " + fault.id(), run);
@@ -209,7 +210,7 @@ public final class Nemesis implements AutoCloseable {
         try {
             return stopping.await(at.toNanos() - events.now(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            events.broken("the nemesis was interrupted");
+            events.nemesisFailed("the nemesis was interrupted");
             stopping.countDown();
             return true;
         }
@@ -218,7 +219,7 @@ public final class Nemesis implements AutoCloseable {
     private void launch(String name, Runnable work) {
         Thread thread = DaemonThread.of(name, work);
         thread.setUncaughtExceptionHandler((died, reason) -> {
-            events.broken(died.getName() + " died: " + reason);
+            events.nemesisFailed(died.getName() + " died: " + reason);
             stopping.countDown();
         });
         threads.add(thread);
@@ -226,16 +227,16 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Joins a thread uninterruptibly, so that an interrupt cannot cut healing short. Returns whether one occurred. */
-    private static boolean joined(Thread thread, long deadline) {
+    private static boolean joinUninterruptibly(Thread thread, long deadline) {
         boolean interrupted = false;
-        long left = deadline - System.nanoTime();
-        while (left > 0 && thread.isAlive()) {
+        long remaining = deadline - System.nanoTime();
+        while (remaining > 0 && thread.isAlive()) {
             try {
-                TimeUnit.NANOSECONDS.timedJoin(thread, left);
+                TimeUnit.NANOSECONDS.timedJoin(thread, remaining);
             } catch (InterruptedException e) {
                 interrupted = true;
             }
-            left = deadline - System.nanoTime();
+            remaining = deadline - System.nanoTime();
         }
         return interrupted;
     }

@@ -7,14 +7,18 @@ import java.time.Duration;
  * attempts, and a 10 s grace period for a fault that shows no effect yet, because its node may still be starting on a
  * busy machine. Immutable.
  *
- * @param injectLimit the timeout for choosing targets and, separately, for injecting; a fault may extend the latter
- * @param proveLimit the timeout for one measurement
- * @param healLimit the timeout for one healing attempt
- * @param healPatience how long to retry healing; some faults need a quorum and must wait for other faults to end
- * @param proofPatience how long to extend the hold of a fault that shows no effect yet
+ * @param injectTimeout the timeout for choosing targets and, separately, for injecting; a fault may extend the latter
+ * @param verifyTimeout the timeout for one measurement
+ * @param healTimeout the timeout for one healing attempt
+ * @param healRetryTimeout how long to retry healing; some faults need a quorum and must wait for other faults to end
+ * @param verifyGracePeriod how long to extend the hold of a fault that shows no effect yet
  */
 public record NemesisOptions(
-        Duration injectLimit, Duration proveLimit, Duration healLimit, Duration healPatience, Duration proofPatience) {
+        Duration injectTimeout,
+        Duration verifyTimeout,
+        Duration healTimeout,
+        Duration healRetryTimeout,
+        Duration verifyGracePeriod) {
     public static NemesisOptions ofDefaults() {
         return new NemesisOptions(
                 Duration.ofSeconds(30),
@@ -25,7 +29,10 @@ public record NemesisOptions(
     }
 
     /** Returns the maximum time from a stop request until an active fault is healed. */
-    Duration end() {
-        return injectLimit.plus(proveLimit.multipliedBy(2)).plus(healPatience).plus(healLimit.multipliedBy(2));
+    Duration stopTimeout() {
+        return injectTimeout
+                .plus(verifyTimeout.multipliedBy(2))
+                .plus(healRetryTimeout)
+                .plus(healTimeout.multipliedBy(2));
     }
 }

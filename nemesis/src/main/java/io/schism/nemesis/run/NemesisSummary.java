@@ -16,21 +16,21 @@ import java.util.stream.Collectors;
  * A summary of the faults of one run. Immutable.
  *
  * @param planned the number of planned faults
- * @param begun the number of injected faults
- * @param proved the number of injected faults that were verified
+ * @param injected the number of injected faults
+ * @param verified the number of injected faults that were verified
  * @param healed the number of injected faults that were healed
  * @param missed the faults that were skipped or had no measurable effect, in the order in which that was determined
- * @param happened the families with a fault that was verified, or was certainly active but had nothing to affect
+ * @param injectedFamilies the families with a fault that was verified, or was certainly active but had nothing to affect
  * @param problems the errors that occurred
  * @param latencies the injection latency of every injected fault, by family
  */
 public record NemesisSummary(
         int planned,
-        int begun,
-        int proved,
+        int injected,
+        int verified,
         int healed,
         List<Missed> missed,
-        Set<String> happened,
+        Set<String> injectedFamilies,
         List<Problem> problems,
         Map<String, List<Duration>> latencies) {
     /**
@@ -38,14 +38,14 @@ public record NemesisSummary(
      *
      * @param family the family, such as {@code kill}
      * @param name the label, such as {@code kill@one}, or the display name once targets were chosen
-     * @param begun true if the fault was injected without a measurable effect, false if it was skipped
-     * @param why the reason
+     * @param injected true if the fault was injected without a measurable effect, false if it was skipped
+     * @param reason the reason
      */
-    public record Missed(String family, String name, boolean begun, String why) {}
+    public record Missed(String family, String name, boolean injected, String reason) {}
 
     public NemesisSummary {
         missed = List.copyOf(missed);
-        happened = Set.copyOf(happened);
+        injectedFamilies = Set.copyOf(injectedFamilies);
         problems = List.copyOf(problems);
         Map<String, List<Duration>> sorted = new LinkedHashMap<>();
         latencies.forEach(
@@ -57,36 +57,36 @@ public record NemesisSummary(
      * Returns whether there were no problems, which a {@code valid} verdict requires. Skipped and unverified faults are
      * not problems.
      */
-    public boolean sound() {
+    public boolean hasNoProblems() {
         return problems.isEmpty();
     }
 
     /** Returns the number of skipped faults. */
     public long skipped() {
-        return missed.stream().filter(fault -> !fault.begun()).count();
+        return missed.stream().filter(fault -> !fault.injected()).count();
     }
 
     /** Returns the number of injected faults without a measurable effect. */
-    public long unproved() {
-        return missed.stream().filter(Missed::begun).count();
+    public long unverified() {
+        return missed.stream().filter(Missed::injected).count();
     }
 
     /** Returns why the family's first fault was missed. Empty if any of its faults happened or none was planned. */
-    public Optional<String> whyNone(String family) {
-        return happened.contains(family)
+    public Optional<String> missedReason(String family) {
+        return injectedFamilies.contains(family)
                 ? Optional.empty()
                 : missed.stream()
                         .filter(fault -> fault.family().equals(family))
                         .findFirst()
-                        .map(Missed::why);
+                        .map(Missed::reason);
     }
 
     /** Describes the skipped faults, one line per reason: {@code "kill@one, pause@all: the run ended first"}. */
-    public List<String> leftOutInWords() {
+    public List<String> describeSkipped() {
         Map<String, Set<String>> byReason = new LinkedHashMap<>();
         missed.stream()
-                .filter(fault -> !fault.begun())
-                .forEach(fault -> byReason.computeIfAbsent(fault.why(), why -> new LinkedHashSet<>())
+                .filter(fault -> !fault.injected())
+                .forEach(fault -> byReason.computeIfAbsent(fault.reason(), reason -> new LinkedHashSet<>())
                         .add(fault.name()));
         return byReason.entrySet().stream()
                 .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
@@ -109,7 +109,7 @@ public record NemesisSummary(
      * Describes the injection latencies: {@code "partition 12 ms (max 31 ms), pause 40 ms (max 44 ms)"}. Empty if there
      * are none.
      */
-    public String latencySentence() {
+    public String describeLatencies() {
         return latencies.keySet().stream()
                 .sorted()
                 .map(family -> String.format(
@@ -118,26 +118,26 @@ public record NemesisSummary(
     }
 
     /** Returns a one-line summary that starts with the first problem, if any. */
-    public String sentence() {
-        String what = String.format(
+    public String describe() {
+        String summary = String.format(
                 Locale.ROOT,
                 "%d %s: %d injected, %d verified, %d healed, %d skipped",
                 planned,
                 planned == 1 ? "fault" : "faults",
-                begun,
-                proved,
+                injected,
+                verified,
                 healed,
                 skipped());
-        if (unproved() > 0) {
-            what += ", " + unproved() + " without a measurable effect";
+        if (unverified() > 0) {
+            summary += ", " + unverified() + " without a measurable effect";
         }
         if (!latencies.isEmpty()) {
-            what += "; median injection latency: " + latencySentence();
+            summary += "; median injection latency: " + describeLatencies();
         }
         if (problems.isEmpty()) {
-            return what;
+            return summary;
         }
         String more = problems.size() == 1 ? "" : " (and " + Plurals.count(problems.size() - 1, "more problem") + ")";
-        return problems.get(0).sentence() + more + "; " + what;
+        return problems.get(0).message() + more + "; " + summary;
     }
 }

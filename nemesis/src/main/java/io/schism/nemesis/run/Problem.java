@@ -9,12 +9,12 @@ import com.fasterxml.jackson.annotation.JsonValue;
  *
  * @param fault the ID of the planned fault, or 0 for the nemesis itself
  * @param kind the type of error
- * @param sentence the error message
+ * @param message the error message
  */
 public record Problem(
         @JsonIgnore int fault,
         Kind kind,
-        @JsonProperty("problem") String sentence) implements FaultEvent.What {
+        @JsonProperty("problem") String message) implements FaultEvent.Details {
     @Override
     public String event() {
         return "problem";
@@ -25,9 +25,9 @@ public record Problem(
         /** The fault could not be injected. */
         NOT_INJECTED("not-injected"),
         /** The injection failed after it began destroying data. Later behavior does not count against the system. */
-        HALF_DONE("partially-injected"),
+        PARTIALLY_INJECTED("partially-injected"),
         /** The fault was verified at first, but was no longer in effect when it was due to be healed. */
-        NOT_PROVED("not-verified"),
+        NOT_VERIFIED("not-verified"),
         /** The fault could not be healed. */
         NOT_HEALED("not-healed"),
         /** The fault's thread or the nemesis itself failed. */
@@ -41,7 +41,7 @@ public record Problem(
 
         /** Returns the stable id used in {@code faults.jsonl}. */
         @JsonValue
-        public String word() {
+        public String id() {
             return id;
         }
     }

@@ -10,20 +10,20 @@ final class Quorum {
     private Quorum() {}
 
     /** Returns whether some running node has two-way links to enough running nodes to form a majority. */
-    static boolean left(List<Node> nodes, Set<Node> down, Set<Link> cut) {
+    static boolean exists(List<Node> nodes, Set<Node> down, Set<Link> cut) {
         int majority = nodes.size() / 2 + 1;
         return nodes.stream()
                 .filter(node -> !down.contains(node))
-                .anyMatch(node -> reach(node, nodes, down, cut) >= majority);
+                .anyMatch(node -> reachableCount(node, nodes, down, cut) >= majority);
     }
 
-    private static long reach(Node node, List<Node> nodes, Set<Node> down, Set<Link> cut) {
+    private static long reachableCount(Node node, List<Node> nodes, Set<Node> down, Set<Link> cut) {
         return nodes.stream()
-                .filter(other -> other.equals(node) || talks(node, other, down, cut))
+                .filter(other -> other.equals(node) || connected(node, other, down, cut))
                 .count();
     }
 
-    private static boolean talks(Node node, Node other, Set<Node> down, Set<Link> cut) {
+    private static boolean connected(Node node, Node other, Set<Node> down, Set<Link> cut) {
         Link link = new Link(node, other);
         return !down.contains(other) && !cut.contains(link) && !cut.contains(link.reversed());
     }

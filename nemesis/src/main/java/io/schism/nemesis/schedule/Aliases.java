@@ -158,15 +158,15 @@ public final class Aliases {
      * Translates a command line, with or without the leading {@code ./schism}. The arguments of the user's own program
      * and the options of the {@code maelstrom} command, which are Maelstrom's, are left alone.
      */
-    public static List<String> commandLine(List<String> words) {
-        int command = commandIndex(words);
-        boolean maelstrom = command < words.size() && words.get(command).equals("maelstrom");
-        int end = maelstrom ? command : words.contains("--") ? words.indexOf("--") : words.size();
-        boolean ratis = isRatis(system(words));
-        List<String> current = new ArrayList<>(words);
+    public static List<String> commandLine(List<String> args) {
+        int command = commandIndex(args);
+        boolean maelstrom = command < args.size() && args.get(command).equals("maelstrom");
+        int end = maelstrom ? command : args.contains("--") ? args.indexOf("--") : args.size();
+        boolean ratis = isRatis(system(args));
+        List<String> current = new ArrayList<>(args);
         String previous = "";
         for (int i = 0; i < end; i++) {
-            String[] parts = words.get(i).split("=", 2);
+            String[] parts = args.get(i).split("=", 2);
             boolean isOption = parts[0].startsWith("--") && !previous.equals("--arg");
             String option = isOption ? resolve(Kind.OPTION, parts[0]) : previous;
             if (isOption && parts.length == 1) {
@@ -174,8 +174,8 @@ public final class Aliases {
                 previous = option;
                 continue;
             }
-            String given = isOption ? parts[1] : words.get(i);
-            String value = ratis && option.equals("--set") ? resolve(Kind.SETTING, given) : value(option, given);
+            String rawValue = isOption ? parts[1] : args.get(i);
+            String value = ratis && option.equals("--set") ? resolve(Kind.SETTING, rawValue) : value(option, rawValue);
             current.set(i, isOption ? option + "=" + value : value);
             previous = "";
         }
@@ -183,22 +183,22 @@ public final class Aliases {
     }
 
     /** Returns the index of the command in a command line, or the number of words if there is no command. */
-    public static int commandIndex(List<String> words) {
-        int index = !words.isEmpty() && words.get(0).equals("./schism") ? 1 : 0;
-        while (index < words.size() && words.get(index).startsWith("-")) {
-            index += resolve(Kind.OPTION, words.get(index)).equals("--plugin") ? 2 : 1;
+    public static int commandIndex(List<String> args) {
+        int index = !args.isEmpty() && args.get(0).equals("./schism") ? 1 : 0;
+        while (index < args.size() && args.get(index).startsWith("-")) {
+            index += resolve(Kind.OPTION, args.get(index)).equals("--plugin") ? 2 : 1;
         }
-        return Math.min(index, words.size());
+        return Math.min(index, args.size());
     }
 
     /** Returns the value of {@code --system}, or its default. */
-    private static String system(List<String> words) {
-        for (int i = 0; i < words.size(); i++) {
-            if (words.get(i).startsWith("--system=")) {
-                return words.get(i).substring("--system=".length());
+    private static String system(List<String> args) {
+        for (int i = 0; i < args.size(); i++) {
+            if (args.get(i).startsWith("--system=")) {
+                return args.get(i).substring("--system=".length());
             }
-            if (words.get(i).equals("--system") && i + 1 < words.size()) {
-                return words.get(i + 1);
+            if (args.get(i).equals("--system") && i + 1 < args.size()) {
+                return args.get(i + 1);
             }
         }
         return "ratis";

@@ -18,10 +18,10 @@ public final class Durations {
     private static final long[] NANOS = {3_600_000_000_000L, 60_000_000_000L, 1_000_000_000, 1_000_000, 1_000, 1};
 
     /** Matches at least one unit, each at most once. */
-    private static final Pattern WRITTEN =
+    private static final Pattern PATTERN =
             Pattern.compile("(-?)(?=.)" + part("h") + part("m") + part("s") + part("ms") + part("[uµμ]s") + part("ns"));
 
-    private static final BigDecimal MOST = BigDecimal.valueOf(Long.MAX_VALUE);
+    private static final BigDecimal MAX_NANOS = BigDecimal.valueOf(Long.MAX_VALUE);
 
     private Durations() {}
 
@@ -31,7 +31,7 @@ public final class Durations {
 
     /** Parses a duration. Returns empty if it is malformed, has fractional nanoseconds or exceeds 292 years. */
     public static Optional<Duration> parse(String text) {
-        Matcher matcher = WRITTEN.matcher(text);
+        Matcher matcher = PATTERN.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
         }
@@ -42,7 +42,7 @@ public final class Durations {
                 nanos = nanos.add(new BigDecimal(amount).multiply(BigDecimal.valueOf(NANOS[unit])));
             }
         }
-        if (nanos.stripTrailingZeros().scale() > 0 || nanos.compareTo(MOST) > 0) {
+        if (nanos.stripTrailingZeros().scale() > 0 || nanos.compareTo(MAX_NANOS) > 0) {
             return Optional.empty();
         }
         Duration duration = Duration.ofNanos(nanos.longValueExact());
@@ -50,7 +50,7 @@ public final class Durations {
     }
 
     /** Formats a duration as an integer in the largest exact unit up to seconds. The inverse of {@link #parse}. */
-    public static String written(Duration duration) {
+    public static String format(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos % 1_000_000_000 == 0) {
             return duration.toSeconds() + "s";
@@ -62,9 +62,9 @@ public final class Durations {
     }
 
     /** Parses a duration, using {@code what} to name the value in the error message. */
-    static Duration parse(String what, String text) {
+    static Duration parse(String name, String text) {
         return parse(text)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        what + " (" + text + ") must be a duration, written like " + EXAMPLES));
+                        name + " (" + text + ") must be a duration, written like " + EXAMPLES));
     }
 }

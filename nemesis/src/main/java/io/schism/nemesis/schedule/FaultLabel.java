@@ -30,7 +30,7 @@ public record FaultLabel(String fault, String variant) {
     @Override
     public String toString() {
         boolean isTarget =
-                Arrays.stream(Target.values()).anyMatch(target -> target.word().equals(variant));
+                Arrays.stream(Target.values()).anyMatch(target -> target.id().equals(variant));
         return variant.isEmpty() ? fault : fault + (isTarget ? "@" : ":") + variant;
     }
 }

@@ -26,47 +26,48 @@ import java.util.stream.Stream;
  */
 public final class Parameter<T> {
     private final String name;
-    private final String usual;
-    private final String meaning;
+    private final String defaultValue;
+    private final String description;
     private final String range;
-    private final Function<String, Optional<T>> reader;
+    private final Function<String, Optional<T>> parser;
 
     /**
      * Creates a parameter with a custom parser.
      *
-     * @param usual the default as written in a plan, or the range of a random default: {@code "random, 11ms to 288s"}
+     * @param defaultValue the default as written in a plan, or the range of a random default: {@code "random, 11ms to 288s"}
      * @param range a description of the valid values that completes "must be"
-     * @param reader the parser, which returns empty for invalid values
+     * @param parser the parser, which returns empty for invalid values
      */
-    public Parameter(String name, String usual, String meaning, String range, Function<String, Optional<T>> reader) {
+    public Parameter(
+            String name, String defaultValue, String description, String range, Function<String, Optional<T>> parser) {
         this.name = Objects.requireNonNull(name, "name");
-        this.usual = Objects.requireNonNull(usual, "usual");
-        this.meaning = Objects.requireNonNull(meaning, "meaning");
+        this.defaultValue = Objects.requireNonNull(defaultValue, "defaultValue");
+        this.description = Objects.requireNonNull(description, "description");
         this.range = Objects.requireNonNull(range, "range");
-        this.reader = Objects.requireNonNull(reader, "reader");
+        this.parser = Objects.requireNonNull(parser, "parser");
     }
 
     /** Creates a non-negative duration parameter. {@code usual} is the default as written in a plan. */
-    public static Parameter<Duration> duration(String name, String usual, String meaning) {
+    public static Parameter<Duration> duration(String name, String defaultValue, String description) {
         return new Parameter<>(
                 name,
-                usual,
-                meaning,
+                defaultValue,
+                description,
                 "a duration such as 500ms",
                 text -> Durations.parse(text).filter(time -> !time.isNegative()));
     }
 
     /** Creates a floating-point parameter. {@code usual} is the default as written in a plan. */
-    public static Parameter<Double> number(String name, String usual, String meaning) {
-        return new Parameter<>(name, usual, meaning, "a number", Parameter::parseNumber);
+    public static Parameter<Double> number(String name, String defaultValue, String description) {
+        return new Parameter<>(name, defaultValue, description, "a number", Parameter::parseNumber);
     }
 
     /** Creates a positive integer parameter. {@code usual} is the default as written in a plan. */
-    public static Parameter<Integer> count(String name, String usual, String meaning) {
+    public static Parameter<Integer> count(String name, String defaultValue, String description) {
         return new Parameter<>(
                 name,
-                usual,
-                meaning,
+                defaultValue,
+                description,
                 "a whole number, 1 or more",
                 text -> parseNumber(text)
                         .filter(number -> number >= 1 && number <= Integer.MAX_VALUE && number == Math.rint(number))
@@ -75,14 +76,14 @@ public final class Parameter<T> {
 
     /** Creates a parameter that accepts one of the given choices. {@code usual} is the default. */
     public static <T> Parameter<T> choice(
-            String name, String usual, String meaning, List<T> choices, Function<T, String> word) {
+            String name, String defaultValue, String description, List<T> choices, Function<T, String> id) {
         return new Parameter<>(
                 name,
-                usual,
-                meaning,
-                "one of " + choices.stream().map(word).collect(Collectors.joining(", ")),
+                defaultValue,
+                description,
+                "one of " + choices.stream().map(id).collect(Collectors.joining(", ")),
                 text -> choices.stream()
-                        .filter(choice -> word.apply(choice).equals(text))
+                        .filter(choice -> id.apply(choice).equals(text))
                         .findFirst());
     }
 
@@ -90,82 +91,86 @@ public final class Parameter<T> {
      * Creates an enum parameter. Constants are written in lower case with dashes: {@code AS_RELEASED} is
      * {@code as-released}.
      */
-    public static <E extends Enum<E>> Parameter<E> choice(String name, E usual, String meaning) {
-        List<E> usualFirst = Stream.concat(
-                        Stream.of(usual),
-                        Arrays.stream(usual.getDeclaringClass().getEnumConstants())
-                                .filter(each -> each != usual))
+    public static <E extends Enum<E>> Parameter<E> choice(String name, E defaultValue, String description) {
+        List<E> defaultFirst = Stream.concat(
+                        Stream.of(defaultValue),
+                        Arrays.stream(defaultValue.getDeclaringClass().getEnumConstants())
+                                .filter(each -> each != defaultValue))
                 .toList();
-        return choice(name, word(usual), meaning, usualFirst, Parameter::word);
+        return choice(name, id(defaultValue), description, defaultFirst, Parameter::id);
     }
 
     /**
      * Creates a comma-separated set of enum constants, spelled as for {@link #choice(String, Enum, String)}. Defaults
      * to {@code none}.
      */
-    public static <E extends Enum<E>> Parameter<Set<E>> some(String name, Class<E> type, String meaning) {
+    public static <E extends Enum<E>> Parameter<Set<E>> enumSet(String name, Class<E> type, String description) {
         Map<String, E> all = Arrays.stream(type.getEnumConstants())
-                .collect(Collectors.toMap(Parameter::word, each -> each, (one, other) -> one, LinkedHashMap::new));
+                .collect(Collectors.toMap(Parameter::id, each -> each, (one, other) -> one, LinkedHashMap::new));
         String range = "none, or some of " + String.join(",", all.keySet());
-        return new Parameter<>(name, "none", meaning, range, text -> {
-            List<String> given = text.equals("none") ? List.of() : List.of(text.split(",", -1));
-            return all.keySet().containsAll(given)
-                    ? Optional.of(given.stream().map(all::get).collect(Collectors.toUnmodifiableSet()))
+        return new Parameter<>(name, "none", description, range, text -> {
+            List<String> input = text.equals("none") ? List.of() : List.of(text.split(",", -1));
+            return all.keySet().containsAll(input)
+                    ? Optional.of(input.stream().map(all::get).collect(Collectors.toUnmodifiableSet()))
                     : Optional.empty();
         });
     }
 
-    private static String word(Enum<?> constant) {
+    private static String id(Enum<?> constant) {
         return constant.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Creates a parameter that is {@code on} or {@code off}. */
-    public static Parameter<Boolean> onOff(String name, boolean usual, String meaning) {
-        return choice(name, usual ? "on" : "off", meaning, List.of(usual, !usual), on -> on ? "on" : "off");
+    public static Parameter<Boolean> onOff(String name, boolean defaultValue, String description) {
+        return choice(
+                name,
+                defaultValue ? "on" : "off",
+                description,
+                List.of(defaultValue, !defaultValue),
+                on -> on ? "on" : "off");
     }
 
     /** Creates a duration parameter in whole milliseconds, with inclusive bounds. */
     public static Parameter<Duration> duration(
-            String name, String usual, Duration least, Duration most, String meaning) {
+            String name, String defaultValue, Duration min, Duration max, String description) {
         return new Parameter<>(
                 name,
-                usual,
-                meaning,
-                "a duration from " + Durations.written(least) + " to " + Durations.written(most)
-                        + " in whole milliseconds",
+                defaultValue,
+                description,
+                "a duration from " + Durations.format(min) + " to " + Durations.format(max) + " in whole milliseconds",
                 text -> Durations.parse(text)
-                        .filter(given -> given.compareTo(least) >= 0 && given.compareTo(most) <= 0)
-                        .filter(given -> given.equals(Duration.ofMillis(given.toMillis()))));
+                        .filter(input -> input.compareTo(min) >= 0 && input.compareTo(max) <= 0)
+                        .filter(input -> input.equals(Duration.ofMillis(input.toMillis()))));
     }
 
     /** Creates an integer parameter with inclusive bounds. */
-    public static Parameter<Long> number(String name, long usual, long least, long most, String meaning) {
+    public static Parameter<Long> number(String name, long defaultValue, long min, long max, String description) {
         return new Parameter<>(
                 name,
-                Long.toString(usual),
-                meaning,
-                "a number from " + least + " to " + most,
+                Long.toString(defaultValue),
+                description,
+                "a number from " + min + " to " + max,
                 text -> Optional.of(text)
-                        .filter(given -> given.matches("-?\\d{1,18}"))
+                        .filter(input -> input.matches("-?\\d{1,18}"))
                         .map(Long::valueOf)
-                        .filter(value -> value >= least && value <= most));
+                        .filter(value -> value >= min && value <= max));
     }
 
     /** Creates a parameter that accepts any text. */
-    public static Parameter<String> text(String name, String usual, String meaning) {
-        return new Parameter<>(name, usual, meaning, "any text", Optional::of);
+    public static Parameter<String> text(String name, String defaultValue, String description) {
+        return new Parameter<>(name, defaultValue, description, "any text", Optional::of);
     }
 
     /**
      * Returns a copy restricted by a predicate. {@code allowed} describes the restriction, such as {@code "0 to 1"}.
      */
-    public Parameter<T> in(String allowed, Predicate<T> passes) {
+    public Parameter<T> restrict(String allowed, Predicate<T> predicate) {
         return new Parameter<>(
                 name,
-                usual,
-                meaning,
+                defaultValue,
+                description,
                 range + ", " + allowed,
-                text -> reader.apply(text).filter(passes));
+                text -> parser.apply(text).filter(predicate));
     }
 
     /** Returns the name used in plans. */
@@ -174,13 +179,13 @@ public final class Parameter<T> {
     }
 
     /** Returns the default as written in a plan, or a description of the random default. */
-    public String usual() {
-        return usual;
+    public String defaultValue() {
+        return defaultValue;
     }
 
     /** Returns the description for help texts. */
-    public String meaning() {
-        return meaning;
+    public String description() {
+        return description;
     }
 
     /** Returns a description of the valid values. */
@@ -190,7 +195,7 @@ public final class Parameter<T> {
 
     /** Returns whether the text is a valid value. */
     public boolean accepts(String text) {
-        return reader.apply(text).isPresent();
+        return parser.apply(text).isPresent();
     }
 
     /**
@@ -199,7 +204,7 @@ public final class Parameter<T> {
      * @throws IllegalArgumentException if it is invalid; the message describes the valid values
      */
     public T parse(String text) {
-        return reader.apply(text)
+        return parser.apply(text)
                 .orElseThrow(() -> new IllegalArgumentException(name + " (" + text + ") must be " + range));
     }
 

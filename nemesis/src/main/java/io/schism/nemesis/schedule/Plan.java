@@ -72,15 +72,15 @@ public record Plan(List<PlannedFault> faults) {
             }
             try {
                 return Optional.of(new PlannedFault(
-                        Math.toIntExact(reader.whole("id")),
+                        Math.toIntExact(reader.integer("id")),
                         reader.duration("at"),
                         reader.duration("hold"),
                         reader.text("fault"),
                         reader.text("variant"),
-                        reader.whole("seed"),
+                        reader.integer("seed"),
                         reader.parameters()));
             } catch (ArithmeticException e) {
-                throw reader.wrong("id", "is too large");
+                throw reader.invalid("id", "is too large");
             }
         }
 
@@ -88,24 +88,24 @@ public record Plan(List<PlannedFault> faults) {
             if (value(key) instanceof String text) {
                 return text;
             }
-            throw wrong(key, "must be text");
+            throw invalid(key, "must be text");
         }
 
-        private long whole(String key) {
+        private long integer(String key) {
             Object value = value(key);
             if (value instanceof Integer || value instanceof Long) {
                 return ((Number) value).longValue();
             }
-            throw wrong(key, "must be a whole number");
+            throw invalid(key, "must be a whole number");
         }
 
         private Duration duration(String key) {
             if (value(key) instanceof String text) {
                 return Durations.parse("plan line " + number + ": \"" + key + "\"", text);
             }
-            long nanos = whole(key);
+            long nanos = integer(key);
             if (nanos < 0) {
-                throw wrong(key, "must not be negative");
+                throw invalid(key, "must not be negative");
             }
             return Duration.ofNanos(nanos);
         }
@@ -116,7 +116,7 @@ public record Plan(List<PlannedFault> faults) {
                 return Map.of();
             }
             if (!(value instanceof Map<?, ?> map)) {
-                throw wrong("parameters", "must be an object");
+                throw invalid("parameters", "must be an object");
             }
             Map<String, String> parameters = new LinkedHashMap<>();
             map.forEach((name, setting) -> parameters.put(String.valueOf(name), String.valueOf(setting)));
@@ -127,9 +127,9 @@ public record Plan(List<PlannedFault> faults) {
             return line.get(key);
         }
 
-        private IllegalArgumentException wrong(String key, String mend) {
+        private IllegalArgumentException invalid(String key, String hint) {
             String found = line.containsKey(key) ? " (" + line.get(key) + ") " : ", which is missing, ";
-            return new IllegalArgumentException("plan line " + number + ": \"" + key + "\"" + found + mend);
+            return new IllegalArgumentException("plan line " + number + ": \"" + key + "\"" + found + hint);
         }
     }
 }

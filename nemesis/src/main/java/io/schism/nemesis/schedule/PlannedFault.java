@@ -35,7 +35,7 @@ public record PlannedFault(
             String::valueOf);
 
     /** A placeholder without parameters, for looking up defaults. */
-    public static final PlannedFault USUAL =
+    public static final PlannedFault DEFAULTS =
             new PlannedFault(1, Duration.ZERO, Duration.ZERO, "any", "usual", 0, Map.of());
 
     public PlannedFault {
@@ -57,12 +57,12 @@ public record PlannedFault(
     }
 
     /** Returns a copy delayed by the given time. */
-    public PlannedFault later(Duration delay) {
+    public PlannedFault delayedBy(Duration delay) {
         return new PlannedFault(id, at.plus(delay), hold, fault, variant, seed, parameters);
     }
 
     /** Returns a copy with a different hold time. */
-    public PlannedFault held(Duration other) {
+    public PlannedFault withHold(Duration other) {
         return new PlannedFault(id, at, other, fault, variant, seed, parameters);
     }
 
@@ -82,15 +82,15 @@ public record PlannedFault(
      * @throws IllegalArgumentException if the value is invalid
      */
     public <T> T get(Parameter<T> parameter) {
-        return parameter.parse(parameters.getOrDefault(parameter.name(), parameter.usual()));
+        return parameter.parse(parameters.getOrDefault(parameter.name(), parameter.defaultValue()));
     }
 
     /**
      * Returns the parameter's value from the plan, or {@code drawn} if it is not set. For parameters with a random
      * default.
      */
-    public <T> T get(Parameter<T> parameter, T drawn) {
+    public <T> T get(Parameter<T> parameter, T fallback) {
         String text = parameters.get(parameter.name());
-        return text == null ? drawn : parameter.parse(text);
+        return text == null ? fallback : parameter.parse(text);
     }
 }

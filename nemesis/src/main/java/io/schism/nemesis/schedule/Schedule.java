@@ -12,22 +12,22 @@ import java.util.Random;
 public final class Schedule {
     private final ScheduleOptions options;
     private final Random random;
-    private final Deck<Repertoire.Family> families;
+    private final Deck<AvailableFaults.Family> families;
     private final Map<String, Variants> variants = new LinkedHashMap<>();
     private final Map<String, Deck<Target>> targets = new LinkedHashMap<>();
 
-    private Schedule(Repertoire repertoire, ScheduleOptions options, long seed) {
+    private Schedule(AvailableFaults availableFaults, ScheduleOptions options, long seed) {
         this.options = options;
         this.random = new Random(seed);
-        this.families = new Deck<>(repertoire.families());
+        this.families = new Deck<>(availableFaults.families());
     }
 
     /** Returns the plan for the seed, which is empty if no fault is available. */
-    public static Plan plan(Repertoire repertoire, ScheduleOptions options, long seed) {
-        if (repertoire.isEmpty()) {
+    public static Plan plan(AvailableFaults availableFaults, ScheduleOptions options, long seed) {
+        if (availableFaults.isEmpty()) {
             return Plan.NONE;
         }
-        return new Schedule(repertoire, options, seed).draw();
+        return new Schedule(availableFaults, options, seed).draw();
     }
 
     private Plan draw() {
@@ -35,18 +35,19 @@ public final class Schedule {
         Duration at = options.quietBefore();
         List<PlannedFault> faults = new ArrayList<>();
         while (at.compareTo(end) < 0) {
-            Repertoire.Family family = families.deal(random);
-            Repertoire.Variant variant = variants.computeIfAbsent(family.name(), name -> new Variants(family, random))
+            AvailableFaults.Family family = families.deal(random);
+            AvailableFaults.Variant variant = variants.computeIfAbsent(
+                            family.name(), name -> new Variants(family, random))
                     .deal(random);
             Duration hold =
-                    variant.momentary() ? Duration.ZERO : between(options.shortestHold(), options.longestHold());
-            Duration left = end.minus(at);
-            if (hold.compareTo(left) > 0) {
+                    variant.instantaneous() ? Duration.ZERO : between(options.shortestHold(), options.longestHold());
+            Duration remaining = end.minus(at);
+            if (hold.compareTo(remaining) > 0) {
                 // Drop a fault whose hold would be too short to matter, unless it is the run's only fault.
-                if (!faults.isEmpty() && left.compareTo(options.shortestHold()) < 0) {
+                if (!faults.isEmpty() && remaining.compareTo(options.shortestHold()) < 0) {
                     break;
                 }
-                hold = left;
+                hold = remaining;
             }
             PlannedFault fault = new PlannedFault(
                     faults.size() + 1,
@@ -65,17 +66,17 @@ public final class Schedule {
     private Duration next(PlannedFault fault) {
         Duration interval = options.interval();
         Duration next = fault.at().plus(between(interval.dividedBy(2), interval.plus(interval.dividedBy(2))));
-        Duration breath = fault.end().plus(interval.dividedBy(4));
-        return options.overlaps() || next.compareTo(breath) > 0 ? next : breath;
+        Duration afterRecovery = fault.end().plus(interval.dividedBy(4));
+        return options.overlaps() || next.compareTo(afterRecovery) > 0 ? next : afterRecovery;
     }
 
-    private Map<String, String> parameters(Repertoire.Family family, Repertoire.Variant variant) {
+    private Map<String, String> parameters(AvailableFaults.Family family, AvailableFaults.Variant variant) {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (!variant.targets().isEmpty()) {
-            String whose = family.name() + ":" + variant.name();
-            Target target = targets.computeIfAbsent(whose, name -> new Deck<>(variant.targets()))
+            String label = family.name() + ":" + variant.name();
+            Target target = targets.computeIfAbsent(label, name -> new Deck<>(variant.targets()))
                     .deal(random);
-            parameters.put(PlannedFault.TARGET, target.word());
+            parameters.put(PlannedFault.TARGET, target.id());
         }
         if (options.keepQuorum()) {
             parameters.put(PlannedFault.KEEP_QUORUM.name(), "true");
@@ -84,9 +85,9 @@ public final class Schedule {
     }
 
     /** Returns a random duration in the range, in steps of 1 ms to keep plans readable. */
-    private Duration between(Duration least, Duration most) {
-        long spread = most.minus(least).toMillis();
-        return least.plusMillis(spread == 0 ? 0 : random.nextInt(Math.toIntExact(spread + 1)));
+    private Duration between(Duration min, Duration max) {
+        long spread = max.minus(min).toMillis();
+        return min.plusMillis(spread == 0 ? 0 : random.nextInt(Math.toIntExact(spread + 1)));
     }
 
     /**
@@ -94,23 +95,23 @@ public final class Schedule {
      * bugs surface during leader changes, and only 4 of 15 partitions would cause one.
      */
     private static final class Variants {
-        private final Deck<Repertoire.Variant> deposing;
-        private final Deck<Repertoire.Variant> others;
-        private boolean deposesNext;
+        private final Deck<AvailableFaults.Variant> forcingElection;
+        private final Deck<AvailableFaults.Variant> others;
+        private boolean electionNext;
 
-        Variants(Repertoire.Family family, Random random) {
-            deposing = new Deck<>(family.variants().stream()
-                    .filter(Repertoire.Variant::deposing)
+        Variants(AvailableFaults.Family family, Random random) {
+            forcingElection = new Deck<>(family.variants().stream()
+                    .filter(AvailableFaults.Variant::forcesElection)
                     .toList());
             others = new Deck<>(family.variants().stream()
-                    .filter(variant -> !variant.deposing())
+                    .filter(variant -> !variant.forcesElection())
                     .toList());
-            deposesNext = others.isEmpty() || (!deposing.isEmpty() && random.nextBoolean());
+            electionNext = others.isEmpty() || (!forcingElection.isEmpty() && random.nextBoolean());
         }
 
-        Repertoire.Variant deal(Random random) {
-            Deck<Repertoire.Variant> next = deposesNext ? deposing : others;
-            deposesNext = others.isEmpty() || (!deposing.isEmpty() && !deposesNext);
+        AvailableFaults.Variant deal(Random random) {
+            Deck<AvailableFaults.Variant> next = electionNext ? forcingElection : others;
+            electionNext = others.isEmpty() || (!forcingElection.isEmpty() && !electionNext);
             return next.deal(random);
         }
     }
@@ -121,7 +122,7 @@ public final class Schedule {
      */
     private static final class Deck<T> {
         private final List<T> cards;
-        private final List<T> left = new ArrayList<>();
+        private final List<T> remaining = new ArrayList<>();
 
         Deck(List<T> cards) {
             this.cards = List.copyOf(cards);
@@ -132,11 +133,11 @@ public final class Schedule {
         }
 
         T deal(Random random) {
-            if (left.isEmpty()) {
-                left.addAll(cards);
-                Collections.shuffle(left, random);
+            if (remaining.isEmpty()) {
+                remaining.addAll(cards);
+                Collections.shuffle(remaining, random);
             }
-            return left.remove(left.size() - 1);
+            return remaining.remove(remaining.size() - 1);
         }
     }
 }

@@ -25,7 +25,7 @@ public record ScheduleOptions(
         boolean keepQuorum) {
     private static final Duration QUIET_BEFORE = Duration.ofSeconds(3);
     private static final Duration QUIET_AFTER = Duration.ofSeconds(5);
-    private static final Duration CLOSEST = Duration.ofSeconds(1);
+    private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
     public ScheduleOptions {
         if (timeLimit.isNegative() || timeLimit.isZero()) {
@@ -41,17 +41,17 @@ public record ScheduleOptions(
     }
 
     /** Returns the options for an intensity. The quiet periods are 3 s and 5 s, each capped at a fifth of the run. */
-    public static ScheduleOptions of(Profile profile, Duration timeLimit) {
+    public static ScheduleOptions of(Intensity intensity, Duration timeLimit) {
         Duration fifth = timeLimit.dividedBy(5);
         return new ScheduleOptions(
                 timeLimit,
-                profile.interval(),
-                profile.shortestHold(),
-                profile.longestHold(),
+                intensity.interval(),
+                intensity.shortestHold(),
+                intensity.longestHold(),
                 QUIET_BEFORE.compareTo(fifth) < 0 ? QUIET_BEFORE : fifth,
                 QUIET_AFTER.compareTo(fifth) < 0 ? QUIET_AFTER : fifth,
-                profile.overlaps(),
-                profile.keepsQuorum());
+                intensity.overlaps(),
+                intensity.keepsQuorum());
     }
 
     /** Returns a copy with a different mean interval. */
@@ -66,9 +66,9 @@ public record ScheduleOptions(
     public ScheduleOptions withRoomFor(int faults) {
         Duration room = timeLimit.minus(quietBefore).minus(quietAfter).minus(shortestHold);
         // Consecutive faults are at most 1.5 intervals apart.
-        Duration close = room.multipliedBy(2).dividedBy(3L * Math.max(1, faults - 1));
-        Duration least = close.compareTo(CLOSEST) > 0 ? close : CLOSEST;
-        return faults > 1 && least.compareTo(interval) < 0 ? withInterval(least) : this;
+        Duration fitting = room.multipliedBy(2).dividedBy(3L * Math.max(1, faults - 1));
+        Duration clamped = fitting.compareTo(MIN_INTERVAL) > 0 ? fitting : MIN_INTERVAL;
+        return faults > 1 && clamped.compareTo(interval) < 0 ? withInterval(clamped) : this;
     }
 
     /** Returns a copy that keeps the quorum intact. */

@@ -14,66 +14,66 @@ import java.util.stream.Collectors;
 /** Selects the nodes that a fault targets. The nodes are chosen at injection time, using the fault's seed. */
 public enum Target {
     /** Any one node. */
-    ONE("one node", Profile.CALM, 1),
+    ONE("one node", Intensity.LOW, 1),
     /** One node that is not the leader. */
-    FOLLOWER("one follower", Profile.CALM, 2),
+    FOLLOWER("one follower", Intensity.LOW, 2),
     /** The leader, or any one node if there is no leader. */
-    LEADER("the leader", Profile.NIGHTLY, 1),
+    LEADER("the leader", Intensity.MEDIUM, 1),
     /** The largest set of nodes whose loss keeps the quorum. */
-    MINORITY("the largest minority", Profile.NIGHTLY, 3),
+    MINORITY("the largest minority", Intensity.MEDIUM, 3),
     /** Any non-empty set of nodes (Jepsen's {@code nil} target). */
-    RANDOM("a random set of nodes", Profile.STORM, 1),
+    RANDOM("a random set of nodes", Intensity.HIGH, 1),
     /** The smallest set of nodes whose loss breaks the quorum. */
-    MAJORITY("the smallest majority", Profile.STORM, 1),
+    MAJORITY("the smallest majority", Intensity.HIGH, 1),
     /** Every node. */
-    ALL("all nodes", Profile.STORM, 1);
+    ALL("all nodes", Intensity.HIGH, 1);
 
-    private final String meaning;
-    private final Profile profile;
-    private final int fewestNodes;
+    private final String description;
+    private final Intensity intensity;
+    private final int minNodes;
 
-    Target(String meaning, Profile profile, int fewestNodes) {
-        this.meaning = meaning;
-        this.profile = profile;
-        this.fewestNodes = fewestNodes;
+    Target(String description, Intensity intensity, int minNodes) {
+        this.description = description;
+        this.intensity = intensity;
+        this.minNodes = minNodes;
     }
 
     /** Returns the name used on the command line, such as {@code one} or {@code leader}. */
-    public String word() {
+    public String id() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns a noun phrase for descriptions, such as {@code "the leader"}. */
-    public String meaning() {
-        return meaning;
+    public String description() {
+        return description;
     }
 
     /** Returns the lowest intensity that includes this target by default. */
-    public Profile profile() {
-        return profile;
+    public Intensity intensity() {
+        return intensity;
     }
 
     /** Returns the minimum cluster size for this target. */
-    public int fewestNodes() {
-        return fewestNodes;
+    public int minNodes() {
+        return minNodes;
     }
 
     /** Returns whether losing the targeted nodes can break the quorum. */
-    public boolean againstQuorum() {
+    public boolean canBreakQuorum() {
         return this == RANDOM || this == MAJORITY || this == ALL;
     }
 
     /**
      * Chooses the nodes.
      *
-     * @param nodes all members; at least {@link #fewestNodes()}
+     * @param nodes all members; at least {@link #minNodes()}
      * @param leader supplies the leader; called only for targets that depend on it
      * @return at least one node, sorted by name
      */
     public List<Node> draw(List<Node> nodes, Supplier<Optional<Node>> leader, Random random) {
-        if (nodes.size() < fewestNodes) {
-            throw new IllegalArgumentException("target (" + word() + ") needs at least " + fewestNodes
-                    + " nodes, but the cluster has " + nodes.size());
+        if (nodes.size() < minNodes) {
+            throw new IllegalArgumentException(
+                    "target (" + id() + ") needs at least " + minNodes + " nodes, but the cluster has " + nodes.size());
         }
         List<Node> shuffled = new ArrayList<>(nodes);
         Collections.shuffle(shuffled, random);
@@ -93,16 +93,16 @@ public enum Target {
     }
 
     /**
-     * Parses a value returned by {@link #word()}.
+     * Parses a value returned by {@link #id()}.
      *
      * @throws IllegalArgumentException if the value is unknown; the message lists the valid ones
      */
-    public static Target parse(String word) {
+    public static Target parse(String id) {
         return Arrays.stream(values())
-                .filter(target -> target.word().equals(Aliases.resolve(Aliases.Kind.TARGET, word)))
+                .filter(target -> target.id().equals(Aliases.resolve(Aliases.Kind.TARGET, id)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("target (" + word + ") is not known; use one of "
-                        + Arrays.stream(values()).map(Target::word).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("target (" + id + ") is not known; use one of "
+                        + Arrays.stream(values()).map(Target::id).collect(Collectors.joining(", "))));
     }
 
     private static List<Node> sorted(List<Node> shuffled, int count) {

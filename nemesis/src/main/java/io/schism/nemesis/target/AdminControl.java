@@ -15,13 +15,13 @@ public interface AdminControl {
         SNAPSHOT;
 
         /** Returns the variant name, such as {@code compact}. */
-        public String word() {
+        public String id() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /** Returns why the action is unsupported, with a hint, or empty if it is supported. Called before the run. */
-    Optional<String> refusal(Action action);
+    Optional<String> unsupportedReason(Action action);
 
     /**
      * Runs the action on a node.
@@ -32,7 +32,7 @@ public interface AdminControl {
     String perform(Action action, Node node);
 
     /** Returns why leadership transfer is unsupported, with a hint, or empty. Called before the run. */
-    default Optional<String> transferRefusal() {
+    default Optional<String> transferUnsupportedReason() {
         return Optional.empty();
     }
 

@@ -16,7 +16,7 @@ public interface ApiServerControl {
     }
 
     /** Returns why there are no API servers, with a hint, or empty if there are. Called before the run. */
-    Optional<String> refusal();
+    Optional<String> unsupportedReason();
 
     /** Returns the process ID of the node's API server, or empty if it is not running. */
     Optional<Long> pid(Node node);

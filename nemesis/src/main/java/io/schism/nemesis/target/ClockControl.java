@@ -6,10 +6,10 @@ import java.util.Optional;
 /** Skews the clocks of individual nodes. Thread-safe. */
 public interface ClockControl {
     /** Returns why clock skew is unsupported, with a hint, or empty if it is supported. Called before the run. */
-    Optional<String> refusal();
+    Optional<String> unsupportedReason();
 
     /** Returns why this system's monotonic clock must not be skewed, or empty if it may be. */
-    Optional<String> monotonicRefusal();
+    Optional<String> monotonicUnsupportedReason();
 
     /** Replaces the skew of a node's clocks. The skew is reapplied when the node restarts. */
     void skew(Node node, Skew wall, Skew monotonic);

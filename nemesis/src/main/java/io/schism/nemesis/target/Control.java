@@ -4,10 +4,10 @@ package io.schism.nemesis.target;
  * An optional capability that faults may need from the environment or the system. Controls with a slow setup are
  * prepared before the run, so that faults do not wait for them.
  *
- * @param words a description for messages, such as {@code "disk control"}
+ * @param description a description for messages, such as {@code "disk control"}
  * @param port the interface that provides the capability
  */
-public record Control<P>(String words, Class<P> port) {
+public record Control<P>(String description, Class<P> port) {
     /** Cuts links and resets connections. */
     public static final Control<NetworkControl> LINKS = new Control<>("link control", NetworkControl.class);
 
@@ -18,7 +18,7 @@ public record Control<P>(String words, Class<P> port) {
     public static final Control<FreezeControl> FREEZER = new Control<>("the cgroup freezer", FreezeControl.class);
 
     /** Limits CPU time. */
-    public static final Control<CpuControl> PROCESSOR = new Control<>("CPU limits", CpuControl.class);
+    public static final Control<CpuControl> CPU = new Control<>("CPU limits", CpuControl.class);
 
     /** Limits memory. */
     public static final Control<MemoryControl> MEMORY = new Control<>("memory limits", MemoryControl.class);

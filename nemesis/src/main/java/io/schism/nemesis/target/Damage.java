@@ -6,10 +6,10 @@ import java.util.Locale;
  * A corruption to apply to the files of a stopped node.
  *
  * @param part the files to corrupt
- * @param harm the kind of corruption
- * @param bits the number of bits to flip for {@link Harm#FLIP}; at least 1
+ * @param kind the kind of corruption
+ * @param bits the number of bits to flip for {@link Kind#FLIP}; at least 1
  */
-public record Damage(Part part, Harm harm, int bits) {
+public record Damage(Part part, Kind kind, int bits) {
     public Damage {
         if (bits < 1) {
             throw new IllegalArgumentException("bits (" + bits + ") must be 1 or more");
@@ -19,10 +19,10 @@ public record Damage(Part part, Harm harm, int bits) {
     /**
      * The result of corrupting a file.
      *
-     * @param sentence a description, such as {@code "3 bits of wal/0-0.wal flipped"}
-     * @param changed the number of bytes changed or removed, verified by reading the file; greater than 0
+     * @param message a description, such as {@code "3 bits of wal/0-0.wal flipped"}
+     * @param changedBytes the number of bytes changed or removed, verified by reading the file; greater than 0
      */
-    public record Done(String sentence, long changed) {}
+    public record Result(String message, long changedBytes) {}
 
     /** The files to corrupt. */
     public enum Part {
@@ -33,7 +33,7 @@ public record Damage(Part part, Harm harm, int bits) {
     }
 
     /** The kind of corruption. */
-    public enum Harm {
+    public enum Kind {
         /** Flips a few bits. */
         FLIP,
         /** Truncates the file. */
@@ -41,7 +41,7 @@ public record Damage(Part part, Harm harm, int bits) {
     }
 
     /** Returns the variant name, such as {@code flip-wal} or {@code truncate-snapshot}. */
-    public String word() {
-        return (harm + "-" + part).toLowerCase(Locale.ROOT);
+    public String id() {
+        return (kind + "-" + part).toLowerCase(Locale.ROOT);
     }
 }

@@ -5,20 +5,20 @@ import java.util.Optional;
 /** Impairs the disks of individual nodes and corrupts their files. Thread-safe. */
 public interface DiskControl {
     /** Returns why the impairment is unsupported, with a hint, or empty if it is supported. Called before the run. */
-    Optional<String> refusal(DiskImpairment impairment);
+    Optional<String> unsupportedReason(DiskImpairment impairment);
 
     /** Returns why the corruption is unsupported, with a hint, or empty if it is supported. Called before the run. */
-    Optional<String> refusal(Damage damage);
+    Optional<String> unsupportedReason(Damage damage);
 
     /** Returns why unsynced writes cannot be discarded, with a hint, or empty if they can. Called before the run. */
-    Optional<String> lossRefusal();
+    Optional<String> lossUnsupportedReason();
 
     /**
      * Impairs the node's disk until the returned handle is closed. Does not restart a node that crashes as a result.
      *
      * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect
      */
-    Impaired impair(Node node, DiskImpairment impairment);
+    ActiveDiskImpairment impair(Node node, DiskImpairment impairment);
 
     /**
      * Corrupts files of a dead node.
@@ -27,7 +27,7 @@ public interface DiskControl {
      * @return the result, verified by reading the files
      * @throws io.schism.nemesis.FaultException if there is no such file or it could not be modified
      */
-    Damage.Done damage(Node node, Damage damage, long seed);
+    Damage.Result damage(Node node, Damage damage, long seed);
 
     /**
      * Discards the unsynced writes of a dead node, as a power failure would.
@@ -38,7 +38,7 @@ public interface DiskControl {
     long loseUnsynced(Node node);
 
     /** An active disk impairment. */
-    interface Impaired extends AutoCloseable {
+    interface ActiveDiskImpairment extends AutoCloseable {
         /** Returns the number of disk operations that failed or were delayed. */
         long affected();
 

@@ -24,7 +24,7 @@ public sealed interface DiskImpairment {
     }
 
     /** Delays every fsync outside the write-ahead log, so committed entries are applied late. */
-    record SlowState(Duration delay) implements DiskImpairment {
+    record SlowDbSync(Duration delay) implements DiskImpairment {
         @Override
         public String kind() {
             return "slow-db-fsync";

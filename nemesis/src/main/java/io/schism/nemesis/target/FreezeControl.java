@@ -8,7 +8,7 @@ import java.util.Optional;
  */
 public interface FreezeControl {
     /** Returns why freezing is unsupported, with a hint, or empty if it is supported. Called before the run. */
-    Optional<String> refusal();
+    Optional<String> unsupportedReason();
 
     /** Freezes the node and waits until it is frozen. Idempotent. */
     void freeze(Node node);

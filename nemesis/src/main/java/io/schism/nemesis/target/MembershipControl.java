@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Changes the cluster membership. Starts and stops only the nodes that it adds. Thread-safe. */
 public interface MembershipControl {
     /** Returns why membership changes are unsupported, with a hint, or empty if they are supported. */
-    Optional<String> refusal();
+    Optional<String> unsupportedReason();
 
     /**
      * Returns the current members according to a majority.
@@ -45,8 +45,8 @@ public interface MembershipControl {
     long readmit(Node node);
 
     /** Returns why adding a node is unsupported, or empty if it is supported. Called before the run. */
-    default Optional<String> growRefusal() {
-        return refusal();
+    default Optional<String> growUnsupportedReason() {
+        return unsupportedReason();
     }
 
     /**
@@ -59,7 +59,7 @@ public interface MembershipControl {
     /**
      * Returns why replacing a member in one step is unsupported, or empty if it is supported. Called before the run.
      */
-    default Optional<String> replaceRefusal() {
+    default Optional<String> replaceUnsupportedReason() {
         return Optional.of(
                 "this system adds and removes one member at a time; use membership:grow or membership:shrink");
     }
@@ -71,17 +71,17 @@ public interface MembershipControl {
      * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect
      */
     default Node replace(Node member) {
-        throw new FaultException(replaceRefusal().orElseThrow());
+        throw new FaultException(replaceUnsupportedReason().orElseThrow());
     }
 
     /** Returns why learners are unsupported, or empty if they are supported. Called before the run. */
-    default Optional<String> learnerRefusal() {
+    default Optional<String> learnerUnsupportedReason() {
         return Optional.of("this system does not support learners (non-voting members)");
     }
 
     /** Adds a node like {@link #grow()}, but as a learner, which replicates data and responds but does not vote. */
-    default Node growLearner() {
-        throw new FaultException(learnerRefusal().orElseThrow());
+    default Node addLearner() {
+        throw new FaultException(learnerUnsupportedReason().orElseThrow());
     }
 
     /**
@@ -90,9 +90,9 @@ public interface MembershipControl {
      * @throws io.schism.nemesis.FaultException on timeout; the node may still be a learner
      */
     default void promote(Node learner) {
-        throw new FaultException(learnerRefusal().orElseThrow());
+        throw new FaultException(learnerUnsupportedReason().orElseThrow());
     }
 
     /** Removes a node added by {@link #grow()} or {@link #replace}, stops its process and deletes its data. */
-    void dismiss(Node grown);
+    void removeAdded(Node addedNode);
 }

@@ -7,17 +7,17 @@ public interface MemoryControl {
     /**
      * Returns why memory limits are unsupported, with a hint, or empty if they are supported. Called before the run.
      */
-    Optional<String> refusal();
+    Optional<String> unsupportedReason();
 
     /**
      * Limits the node to less memory than it currently uses, until the returned handle is closed.
      *
      * @throws io.schism.nemesis.FaultException if the limit could not be set
      */
-    Squeezed squeeze(Node node);
+    MemoryLimit limitBelowUsage(Node node);
 
     /** An active memory limit. */
-    interface Squeezed extends AutoCloseable {
+    interface MemoryLimit extends AutoCloseable {
         /** Returns the number of OOM kills caused by this limit. */
         long kills();
 

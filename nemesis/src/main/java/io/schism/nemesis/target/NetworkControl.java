@@ -6,14 +6,14 @@ import java.util.Optional;
 /** Impairs traffic between nodes, and between clients and nodes. Impairments may overlap. Thread-safe. */
 public interface NetworkControl {
     /** Returns why the impairment is unsupported, with a hint, or empty if it is supported. Called before the run. */
-    Optional<String> refusal(LinkImpairment impairment);
+    Optional<String> unsupportedReason(LinkImpairment impairment);
 
     /**
      * Applies the impairment to the links until the returned handle is closed. Impairments on the same link stack.
      *
      * @throws io.schism.nemesis.FaultException on failure, in which case no link is left impaired
      */
-    Imposed impose(LinkImpairment impairment, Collection<Link> links);
+    ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links);
 
     /**
      * Sends probes between the nodes of these links and waits up to 500 ms for the responses. The system under test
@@ -21,7 +21,7 @@ public interface NetworkControl {
      *
      * @return the results, or empty if probing is unsupported or all links are client links
      */
-    default Optional<ProbeAnswers> probe(Collection<Link> links) {
+    default Optional<ProbeResults> probe(Collection<Link> links) {
         return Optional.empty();
     }
 
@@ -29,12 +29,12 @@ public interface NetworkControl {
      * Describes the packet fault mechanism in use and why it was chosen, for {@code doctor}. Empty if there is no
      * choice.
      */
-    default Optional<String> means() {
+    default Optional<String> mechanism() {
         return Optional.empty();
     }
 
     /** An active link impairment. */
-    interface Imposed extends AutoCloseable {
+    interface ActiveLinkImpairment extends AutoCloseable {
         /** Returns the amount of traffic affected so far, measured in {@link #unit()}. */
         long affected();
 
@@ -42,7 +42,7 @@ public interface NetworkControl {
         String unit();
 
         /** Explains why this active impairment saw no traffic. Empty if it saw traffic, or if that is unknown. */
-        default Optional<String> idle() {
+        default Optional<String> idleReason() {
             return Optional.empty();
         }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
  */
 public interface UpgradeControl {
     /** Returns why no other version is available, with a hint, or empty if one is. Called before the run. */
-    Optional<String> refusal();
+    Optional<String> unsupportedReason();
 
     /** Returns the version that nodes run when no change is in progress. */
     String oldVersion();
@@ -17,7 +17,7 @@ public interface UpgradeControl {
     String newVersion();
 
     /** Returns whether the next change is a downgrade. */
-    boolean backwards();
+    boolean isDowngrade();
 
     /** Returns the version that a running node reports, or empty if it does not respond. */
     Optional<String> version(Node node);

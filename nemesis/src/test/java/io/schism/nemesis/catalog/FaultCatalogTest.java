@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.AvailableFaults;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Profile;
-import io.schism.nemesis.schedule.Repertoire;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.target.Control;
@@ -30,7 +30,7 @@ class FaultCatalogTest {
     private final Controls controls = cluster.controls();
 
     @Test
-    void readsAList() {
+    void parsesFaultList() {
         FaultSelection selection = catalog.parse("partition, kill@leader,pause");
 
         assertThat(selection.items())
@@ -52,7 +52,7 @@ class FaultCatalogTest {
                 "kill@primary; target (primary) is not known; use one of one, follower, leader",
                 "kill:one@leader; fault (kill:one@leader) already has a target in its variant; remove @leader",
             })
-    void saysWhatIsWrongWithAList(String list, String message) {
+    void rejectsMalformedFaultList(String list, String message) {
         assertThatThrownBy(() -> catalog.parse(list))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message)
@@ -60,50 +60,52 @@ class FaultCatalogTest {
     }
 
     @Test
-    void noneOffersNothing() {
-        Repertoire repertoire = catalog.repertoire(catalog.parse("none"), controls, Profile.NIGHTLY, false);
+    void noneSelectsNoFaults() {
+        AvailableFaults available = catalog.availableFaults(catalog.parse("none"), controls, Intensity.MEDIUM, false);
 
-        assertThat(repertoire.isEmpty()).isTrue();
+        assertThat(available.isEmpty()).isTrue();
     }
 
     @Test
-    void theProfileDecidesWhichVariantsCome() {
-        assertThat(variants("kill", Profile.CALM, false)).containsExactly("one", "follower");
-        assertThat(variants("kill", Profile.NIGHTLY, false)).containsExactly("one", "follower", "leader", "minority");
-        assertThat(variants("kill", Profile.STORM, false)).hasSize(Target.values().length);
-        assertThat(variants("kill", Profile.STORM, true)).containsExactly("one", "follower", "leader", "minority");
-        assertThat(variants("kill@all", Profile.CALM, false)).containsExactly("all");
+    void intensitySelectsVariants() {
+        assertThat(variants("kill", Intensity.LOW, false)).containsExactly("one", "follower");
+        assertThat(variants("kill", Intensity.MEDIUM, false)).containsExactly("one", "follower", "leader", "minority");
+        assertThat(variants("kill", Intensity.HIGH, false)).hasSize(Target.values().length);
+        assertThat(variants("kill", Intensity.HIGH, true)).containsExactly("one", "follower", "leader", "minority");
+        assertThat(variants("kill@all", Intensity.LOW, false)).containsExactly("all");
     }
 
     @Test
-    void targetsDecideWhomAFamilyHits() {
-        FaultSelection selection = catalog.parse("kill,partition").hitting(Set.of(Target.LEADER, Target.ALL));
+    void targetsOptionSelectsVariants() {
+        FaultSelection selection = catalog.parse("kill,partition").withTargets(Set.of(Target.LEADER, Target.ALL));
 
-        Repertoire repertoire = catalog.repertoire(selection, controls, Profile.CALM, false);
+        AvailableFaults available = catalog.availableFaults(selection, controls, Intensity.LOW, false);
 
-        assertThat(names(repertoire, "kill")).containsExactly("leader", "all");
-        assertThat(names(repertoire, "partition")).contains("one", "client-node");
+        assertThat(names(available, "kill")).containsExactly("leader", "all");
+        assertThat(names(available, "partition")).contains("one", "client-node");
     }
 
     @Test
-    void refusesByNameWhatTheQuorumForbids() {
-        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("kill@majority"), controls, Profile.NIGHTLY, true))
+    void rejectsNamedFaultThatConflictsWithKeepQuorum() {
+        assertThatThrownBy(
+                        () -> catalog.availableFaults(catalog.parse("kill@majority"), controls, Intensity.MEDIUM, true))
                 .hasMessage(
                         "fault (kill@majority) can break the quorum, which --keep-quorum forbids; remove the fault or the option");
     }
 
     @Test
-    void refusesByNameWhatTheMachineCannotDo() {
+    void rejectsNamedFaultWhenUnsupported() {
         cluster.network().refuse(Set.of("drop"));
 
-        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition"), controls, Profile.NIGHTLY, false))
+        assertThatThrownBy(() -> catalog.availableFaults(catalog.parse("partition"), controls, Intensity.MEDIUM, false))
                 .hasMessage("fault (partition) is not supported here: this network has no drop; use --env docker");
-        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition@one"), controls, Profile.NIGHTLY, false))
+        assertThatThrownBy(() ->
+                        catalog.availableFaults(catalog.parse("partition@one"), controls, Intensity.MEDIUM, false))
                 .hasMessage("fault (partition@one) is not supported here: this network has no drop; use --env docker");
     }
 
     @Test
-    void allCanLeaveFamiliesOut() {
+    void allAcceptsExclusions() {
         FaultSelection selection = catalog.parse("all,-kill,-partition");
 
         assertThat(selection.everything()).isTrue();
@@ -124,7 +126,7 @@ class FaultCatalogTest {
                 "packet | loss | probability | parameter probability (2s) of fault 1, packet:loss, must be a number, more than 0 and at most 1",
                 "corrupt-file | flip-wal | target | parameter target (2s) of fault 1, corrupt-file:flip-wal, must be one of one, follower, leader"
             })
-    void refusesAParameterThatIsNotTheVariants(String fault, String variant, String parameter, String message) {
+    void rejectsUnknownOrInvalidParameter(String fault, String variant, String parameter, String message) {
         assertThatThrownBy(() -> catalog.check(plan(fault, variant, Map.of(parameter, "2s"))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);
@@ -149,51 +151,54 @@ class FaultCatalogTest {
         "disk, throttled, writesPerSecond, 1",
         "corrupt-file, flip-wal, bits, 1"
     })
-    void knowsTheParametersOfEachVariant(String fault, String variant, String parameter, String value) {
+    void acceptsParametersOfEachVariant(String fault, String variant, String parameter, String value) {
         assertThatCode(() -> catalog.check(plan(fault, variant, Map.of(parameter, value, "keepQuorum", "true"))))
                 .doesNotThrowAnyException();
     }
 
     @Test
-    void lessonsAreDoneOnDemandOnly() {
+    void allExcludesOnDemandFaults() {
         Controls every = new SimulatedCluster(5).allControls();
 
-        Repertoire all = catalog.repertoire(catalog.parse("all"), every, Profile.STORM, false);
-        Repertoire asked = catalog.repertoire(catalog.parse("restore"), every, Profile.CALM, false);
+        AvailableFaults all = catalog.availableFaults(catalog.parse("all"), every, Intensity.HIGH, false);
+        AvailableFaults requested = catalog.availableFaults(catalog.parse("restore"), every, Intensity.LOW, false);
 
         assertThat(names(all, "restore")).isEmpty();
-        assertThat(all.leftOut()).isEmpty();
-        assertThat(names(asked, "restore")).containsExactly("snapshot", "ahead");
+        assertThat(all.skipped()).isEmpty();
+        assertThat(names(requested, "restore")).containsExactly("snapshot", "ahead");
     }
 
     @Test
-    void allLeavesOutWhatTheMachineCannotDoAndSaysSo() {
+    void allSkipsAndReportsUnsupportedFaults() {
         cluster.network().refuse(Set.of("drop"));
 
-        Repertoire repertoire = catalog.repertoire(catalog.parse("all"), controls, Profile.NIGHTLY, false);
+        AvailableFaults available = catalog.availableFaults(catalog.parse("all"), controls, Intensity.MEDIUM, false);
 
-        assertThat(repertoire.families())
-                .extracting(Repertoire.Family::name)
+        assertThat(available.families())
+                .extracting(AvailableFaults.Family::name)
                 .contains("kill", "pause")
                 .doesNotContain("partition");
-        assertThat(repertoire.leftOut()).extracting(Repertoire.LeftOut::variant).contains("halves");
-        assertThat(repertoire.leftOutInWords())
+        assertThat(available.skipped())
+                .extracting(AvailableFaults.SkippedVariant::variant)
+                .contains("halves");
+        assertThat(available.describeSkipped())
                 .contains("partition, flap: this network has no drop; use --env docker")
-                .anyMatch(sentence -> sentence.startsWith("disk, corrupt-file, power: requires disk control, which"));
+                .anyMatch(message -> message.startsWith("disk, corrupt-file, power: requires disk control, which"));
     }
 
     @Test
-    void refusesAPartitionOfOneNode() {
+    void rejectsPartitionOfSingleNodeCluster() {
         Controls alone = new SimulatedCluster(1).controls();
 
-        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition:halves"), alone, Profile.NIGHTLY, false))
+        assertThatThrownBy(() ->
+                        catalog.availableFaults(catalog.parse("partition:halves"), alone, Intensity.MEDIUM, false))
                 .hasMessage(
                         "fault (partition:halves) is not supported here: requires at least 2 nodes, but the cluster has 1;"
                                 + " use --nodes 3");
     }
 
     @Test
-    void everyVariantSaysWhatItDoesAndWhetherItCanBeHad() {
+    void everyVariantHasDescriptionAndReportsSupport() {
         cluster.network().refuse(Set.of("drop"));
 
         for (FaultFamily family : catalog.families()) {
@@ -202,21 +207,22 @@ class FaultCatalogTest {
                     .allMatch(variant -> !variant.evidence().isBlank());
         }
         assertThat(catalog.family("partition").variants())
-                .allMatch(variant -> variant.refusal(controls).isPresent());
+                .allMatch(variant -> variant.unsupportedReason(controls).isPresent());
         assertThat(catalog.family("kill").variants())
-                .allMatch(variant -> variant.refusal(controls).isEmpty());
+                .allMatch(variant -> variant.unsupportedReason(controls).isEmpty());
     }
 
     @Test
-    void whatIsUsualIsAValueOfItsParameter() {
+    void everyDefaultIsAValidValue() {
         assertThat(catalog.families().stream()
                         .flatMap(family -> family.variants().stream())
                         .flatMap(variant -> variant.parameters().stream()))
-                .allMatch(parameter -> parameter.usual().startsWith("random") || parameter.accepts(parameter.usual()));
+                .allMatch(parameter ->
+                        parameter.defaultValue().startsWith("random") || parameter.accepts(parameter.defaultValue()));
     }
 
     @Test
-    void knowsWhatFaultsNeed() {
+    void reportsRequiredControls() {
         assertThat(catalog.needs(catalog.parse("kill,pause"))).isEmpty();
         assertThat(catalog.needs(catalog.parse("disk:full,flap")))
                 .containsExactlyInAnyOrder(Control.DISKS, Control.LINKS);
@@ -224,7 +230,7 @@ class FaultCatalogTest {
     }
 
     @Test
-    void checksAPlanThatWasReadFromAFile() {
+    void rejectsPlanWithUnknownOrUnsupportedFault() {
         cluster.network().refuse(Set.of("drop"));
         Plan unknown = plan("kill", "twice");
         Plan refused = plan("partition", "one");
@@ -237,7 +243,7 @@ class FaultCatalogTest {
     }
 
     @Test
-    void namesAreUnique() {
+    void rejectsDuplicateNames() {
         FaultFamily kill = catalog.family("kill");
 
         assertThatThrownBy(() -> new FaultCatalog(List.of(kill, kill)))
@@ -247,19 +253,19 @@ class FaultCatalogTest {
                 .hasMessage("fault family kill has two variants named one");
     }
 
-    private Stream<String> variantsStream(Repertoire repertoire, String fault) {
-        return repertoire.families().stream()
+    private Stream<String> variantsStream(AvailableFaults available, String fault) {
+        return available.families().stream()
                 .filter(family -> family.name().equals(fault))
                 .flatMap(family -> family.variants().stream())
-                .map(Repertoire.Variant::name);
+                .map(AvailableFaults.Variant::name);
     }
 
-    private List<String> names(Repertoire repertoire, String fault) {
-        return variantsStream(repertoire, fault).toList();
+    private List<String> names(AvailableFaults available, String fault) {
+        return variantsStream(available, fault).toList();
     }
 
-    private List<String> variants(String list, Profile profile, boolean keepQuorum) {
-        return names(catalog.repertoire(catalog.parse(list), controls, profile, keepQuorum), "kill");
+    private List<String> variants(String list, Intensity intensity, boolean keepQuorum) {
+        return names(catalog.availableFaults(catalog.parse(list), controls, intensity, keepQuorum), "kill");
     }
 
     private static Plan plan(String fault, String variant) {
@@ -271,7 +277,7 @@ class FaultCatalogTest {
     }
 
     @Test
-    void aSelectionOfNothingIsEmpty() {
+    void emptySelectionHasNoItemsAndItemsPrintAsLabels() {
         assertThat(FaultSelection.NONE.items()).isEmpty();
         assertThat(new FaultSelection.Item("clock", Optional.of("bump"), Optional.of(Target.LEADER)))
                 .hasToString("clock:bump@leader");

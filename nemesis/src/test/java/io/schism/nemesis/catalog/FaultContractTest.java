@@ -3,14 +3,14 @@ package io.schism.nemesis.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.simulated.InertPorts;
+import io.schism.nemesis.simulated.NoOpPorts;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class FaultContractTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     static Stream<String> variants() {
         return FaultCatalog.standard().families().stream()
@@ -35,24 +35,26 @@ class FaultContractTest {
 
     @ParameterizedTest
     @MethodSource("variants")
-    void happensIsProvedAndLeavesAHealthyCluster(String label) {
+    void isVerifiedAndHealsToHealthyCluster(String label) {
         SimulatedCluster cluster = new SimulatedCluster(5);
         Fault fault = create(label, cluster.allControls());
 
-        Healing healing = fault.inject();
+        ActiveFault activeFault = fault.inject();
 
-        assertThat(provedWithin(healing)).as(healing.prove().sentence()).isTrue();
-        healing.close();
+        assertThat(awaitVerified(activeFault))
+                .as(activeFault.verify().message())
+                .isTrue();
+        activeFault.close();
         assertThat(cluster.healthy()).isTrue();
-        healing.close();
+        activeFault.close();
         assertThat(cluster.healthy()).isTrue();
         assertThat(fault.name()).isNotBlank().doesNotContain("\n");
-        assertThat(healing.prove().sentence()).doesNotContain("\n");
+        assertThat(activeFault.verify().message()).doesNotContain("\n");
     }
 
     @ParameterizedTest
     @MethodSource("variants")
-    void hitsTheNodesThatAPlanNames(String label) {
+    void targetsNodesNamedInPlan(String label) {
         String family = label.substring(0, label.indexOf(':'));
         FaultVariant variant = FaultCatalog.standard().family(family).variants().stream()
                 .filter(each -> label.equals(family + ":" + each.name()))
@@ -74,35 +76,36 @@ class FaultContractTest {
     /** Seeded-bug test: with no-op ports, a fault must either fail to inject or fail its verification. */
     @ParameterizedTest
     @MethodSource("variants")
-    void isNotProvedWhenNothingWasDone(String label) {
-        InertPorts inert = new InertPorts(5);
+    void isNotVerifiedWhenPortsDoNothing(String label) {
+        NoOpPorts inert = new NoOpPorts(5);
         Fault fault = create(label, inert.controls());
 
-        Proof proof;
-        try (Healing healing = fault.inject()) {
-            proof = healing.prove();
+        Verification verification;
+        try (ActiveFault activeFault = fault.inject()) {
+            verification = activeFault.verify();
         } catch (FaultException e) {
             return;
         }
 
-        assertThat(proof.happened()).as(proof.sentence()).isFalse();
+        assertThat(verification.verified()).as(verification.message()).isFalse();
     }
 
     @ParameterizedTest
     @MethodSource("variants")
-    void isTheSameFromTheSameSeed(String label) {
+    void isDeterministicForSeed(String label) {
         assertThat(create(label, new SimulatedCluster(5).allControls()).name())
                 .isEqualTo(create(label, new SimulatedCluster(5).allControls()).name());
     }
 
     @ParameterizedTest
     @MethodSource("variants")
-    void isAvailableWithAllPortsAndSaysWhyNotWithout(String label) {
+    void isSupportedWithAllPortsAndGivesHintOtherwise(String label) {
         String[] parts = label.split(":");
         FaultVariant variant = FaultCatalog.standard().variant(parts[0], parts[1]);
 
-        assertThat(variant.refusal(new SimulatedCluster(5).allControls())).isEmpty();
-        variant.refusal(new SimulatedCluster(5).controls())
+        assertThat(variant.unsupportedReason(new SimulatedCluster(5).allControls()))
+                .isEmpty();
+        variant.unsupportedReason(new SimulatedCluster(5).controls())
                 .ifPresent(reason -> assertThat(reason).contains("; ").doesNotContain("\n"));
     }
 
@@ -111,17 +114,17 @@ class FaultContractTest {
     void usesOnlyTheControlsItNeeds(String label) {
         String[] parts = label.split(":");
         FaultVariant variant = FaultCatalog.standard().variant(parts[0], parts[1]);
-        Controls few = new SimulatedCluster(5).controls(variant.needs());
+        Controls requiredControls = new SimulatedCluster(5).controls(variant.needs());
 
-        assertThat(variant.refusal(few)).isEmpty();
-        try (Healing healing = create(label, few).inject()) {
-            assertThat(provedWithin(healing)).isTrue();
+        assertThat(variant.unsupportedReason(requiredControls)).isEmpty();
+        try (ActiveFault activeFault = create(label, requiredControls).inject()) {
+            assertThat(awaitVerified(activeFault)).isTrue();
         }
     }
 
-    private static boolean provedWithin(Healing healing) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!healing.prove().happened()) {
+    private static boolean awaitVerified(ActiveFault activeFault) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!activeFault.verify().verified()) {
             if (System.nanoTime() > deadline) {
                 return false;
             }

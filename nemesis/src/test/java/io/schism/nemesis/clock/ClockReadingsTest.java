@@ -17,36 +17,36 @@ class ClockReadingsTest {
     private final List<Node> nodes = List.of(node);
 
     @Test
-    void aClockThatIsRightAgainDisprovesALastingSkew() {
+    void steadySkewIsNotVerifiedWhenOffsetDisappears() {
         ClockReadings readings =
                 ClockReadings.of("clock", nodes, cluster.controls().processes());
 
-        assertThat(seen(readings, SECOND)).isTrue();
-        assertThat(seen(readings, Duration.ZERO)).isFalse();
+        assertThat(verified(readings, SECOND)).isTrue();
+        assertThat(verified(readings, Duration.ZERO)).isFalse();
     }
 
     @Test
-    void whatAClockThatFlickersShowedOnceCounts() {
+    void intermittentSkewStaysVerifiedAfterOneReading() {
         ClockReadings readings =
-                ClockReadings.flickering("clock", nodes, cluster.controls().processes());
+                ClockReadings.intermittent("clock", nodes, cluster.controls().processes());
 
-        assertThat(seen(readings, SECOND)).isTrue();
-        assertThat(seen(readings, Duration.ZERO)).isTrue();
+        assertThat(verified(readings, SECOND)).isTrue();
+        assertThat(verified(readings, Duration.ZERO)).isTrue();
     }
 
     @Test
-    void whatANodeSaidBeforeItWasKilledCounts() {
+    void usesLastReadingWhenNodeIsKilled() {
         var processes = cluster.controls().processes();
         ClockReadings readings = ClockReadings.of("clock", nodes, processes);
-        assertThat(seen(readings, SECOND)).isTrue();
+        assertThat(verified(readings, SECOND)).isTrue();
 
         try (Hold dead = processes.kill(node)) {
             assertThat(dead).isNotNull();
-            assertThat(seen(readings, Duration.ZERO)).isTrue();
+            assertThat(verified(readings, Duration.ZERO)).isTrue();
         }
     }
 
-    private static boolean seen(ClockReadings readings, Duration ahead) {
-        return readings.prove(node -> ahead, node -> SECOND.dividedBy(2)).happened();
+    private static boolean verified(ClockReadings readings, Duration ahead) {
+        return readings.verify(node -> ahead, node -> SECOND.dividedBy(2)).verified();
     }
 }

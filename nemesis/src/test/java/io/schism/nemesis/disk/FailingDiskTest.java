@@ -2,7 +2,7 @@ package io.schism.nemesis.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.target.DiskImpairment;
 import java.time.Duration;
@@ -10,22 +10,22 @@ import org.junit.jupiter.api.Test;
 
 class FailingDiskTest {
     @Test
-    void aNodeThatComesBackAndHasNotWrittenYetTakesNothingFromTheProof() {
+    void staysVerifiedWhenRestartedNodeHasNotWrittenYet() {
         SimulatedCluster cluster = new SimulatedCluster(3);
         cluster.disks().leaveUnused(cluster.node(1));
-        try (Healing slow = new FailingDisk(
+        try (ActiveFault slow = new FailingDisk(
                         new DiskImpairment.SlowSync(Duration.ofSeconds(1)),
                         false,
                         cluster.nodes(),
                         cluster.allControls())
                 .inject()) {
-            assertThat(slow.prove().happened()).isFalse();
+            assertThat(slow.verify().verified()).isFalse();
             cluster.processes().kill(cluster.node(1));
-            assertThat(slow.prove().happened()).isTrue();
+            assertThat(slow.verify().verified()).isTrue();
 
             cluster.processes().start(cluster.node(1));
 
-            assertThat(slow.prove().happened()).isTrue();
+            assertThat(slow.verify().verified()).isTrue();
         }
     }
 }

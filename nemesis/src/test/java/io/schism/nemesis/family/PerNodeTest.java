@@ -16,68 +16,68 @@ import org.junit.jupiter.api.Timeout;
 class PerNodeTest {
     private static final List<Node> THREE = List.of(new Node("n1"), new Node("n2"), new Node("n3"));
 
-    private final Set<Node> done = ConcurrentHashMap.newKeySet();
+    private final Set<Node> affected = ConcurrentHashMap.newKeySet();
 
     @Test
-    void doesItToAllAtTheSameTime() {
-        CyclicBarrier together = new CyclicBarrier(3);
+    void appliesActionConcurrently() {
+        CyclicBarrier allRunning = new CyclicBarrier(3);
 
         PerNode<Undo> all = PerNode.of(THREE, node -> {
-            meet(together);
-            return does(node);
+            awaitBarrier(allRunning);
+            return apply(node);
         });
 
-        assertThat(done).containsExactlyInAnyOrderElementsOf(THREE);
+        assertThat(affected).containsExactlyInAnyOrderElementsOf(THREE);
         all.close();
-        assertThat(done).isEmpty();
+        assertThat(affected).isEmpty();
     }
 
     @Test
-    void undoesAllWhenItFailsOnOne() {
+    void rollsBackAllWhenOneNodeFails() {
         assertThatThrownBy(() -> PerNode.of(THREE, node -> {
                     if (node.name().equals("n2")) {
                         throw new IllegalStateException("no");
                     }
-                    return does(node);
+                    return apply(node);
                 }))
                 .isInstanceOf(FaultException.class)
                 .hasMessage("n2: java.lang.IllegalStateException: no");
 
-        assertThat(done).isEmpty();
+        assertThat(affected).isEmpty();
     }
 
     @Test
-    void undoesTheOthersWhenOneDoesNotFollowAndCanBeTriedAgain() {
-        PerNode<Undo> all = PerNode.of(THREE, this::does);
-        done.remove(THREE.get(0));
+    void closeUndoesOtherNodesAndIsRetryableWhenOneFails() {
+        PerNode<Undo> all = PerNode.of(THREE, this::apply);
+        affected.remove(THREE.get(0));
 
         assertThatThrownBy(all::close).hasMessage("n1 failed to undo");
-        assertThat(done).isEmpty();
-        done.addAll(THREE);
+        assertThat(affected).isEmpty();
+        affected.addAll(THREE);
         all.close();
-        assertThat(done).isEmpty();
+        assertThat(affected).isEmpty();
     }
 
     @Test
-    void tellsEveryFailure() {
-        PerNode<Undo> all = PerNode.of(THREE, this::does);
-        done.clear();
+    void reportsEveryFailure() {
+        PerNode<Undo> all = PerNode.of(THREE, this::apply);
+        affected.clear();
 
         assertThatThrownBy(all::close)
                 .hasMessage("n1 failed to undo")
                 .satisfies(failure -> assertThat(failure.getSuppressed()).hasSize(2));
     }
 
-    private Undo does(Node node) {
-        done.add(node);
+    private Undo apply(Node node) {
+        affected.add(node);
         return () -> {
-            if (!done.remove(node)) {
+            if (!affected.remove(node)) {
                 throw new FaultException(node + " failed to undo");
             }
         };
     }
 
-    private static void meet(CyclicBarrier barrier) {
+    private static void awaitBarrier(CyclicBarrier barrier) {
         try {
             barrier.await();
         } catch (InterruptedException | java.util.concurrent.BrokenBarrierException e) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RecoveryTest {
     @Test
-    void startsAReplacedNodeAgainWhenItEndsByItself() {
+    void restartsReplacedNodeWhenItExits() {
         SimulatedCluster cluster = new SimulatedCluster(3);
         Node node = cluster.node(2);
         cluster.processes().kill(node);

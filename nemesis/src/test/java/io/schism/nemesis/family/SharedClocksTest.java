@@ -19,12 +19,12 @@ class SharedClocksTest {
     private final SimulatedCluster cluster = new SimulatedCluster(3);
     private final Node node = cluster.node(1);
     private final AtomicLong now = new AtomicLong();
-    private final Recording clocks = new Recording();
+    private final FakeClocks clocks = new FakeClocks();
     private final SharedProcesses processes = new SharedProcesses(cluster.processes(), Optional.empty());
     private final SharedClocks holds = new SharedClocks(clocks, processes, now::get);
 
     @Test
-    void addsUpWhatFaultsDoToOneClock() {
+    void sumsOverlappingSkews() {
         SharedClocks.Hold ahead = holds.hold(node, skew(5, 0), Skew.NONE);
         SharedClocks.Hold behind = holds.hold(node, skew(-2, 0), Skew.NONE);
 
@@ -36,15 +36,15 @@ class SharedClocksTest {
     }
 
     @Test
-    void keepsWhatADriftHasGainedWhenAnotherFaultComesAndTakesItBackWhenItGoes() {
+    void keepsAccumulatedDriftUntilItsHoldIsClosed() {
         SharedClocks.Hold drift = holds.hold(node, skew(0, 0.5), Skew.NONE);
-        pass(10);
+        advanceSeconds(10);
         SharedClocks.Hold bump = holds.hold(node, skew(60, 0), Skew.NONE);
-        pass(10);
+        advanceSeconds(10);
 
         assertThat(seconds(clocks.offset(node))).isCloseTo(70, within(0.001));
-        assertThat(seconds(drift.wallSeen())).isCloseTo(10, within(0.001));
-        assertThat(seconds(bump.wallSeen())).isCloseTo(60, within(0.001));
+        assertThat(seconds(drift.measuredWallOffset())).isCloseTo(10, within(0.001));
+        assertThat(seconds(bump.measuredWallOffset())).isCloseTo(60, within(0.001));
         drift.close();
         assertThat(seconds(clocks.offset(node))).isCloseTo(60, within(0.001));
         bump.close();
@@ -52,17 +52,17 @@ class SharedClocksTest {
     }
 
     @Test
-    void drivesTheMonotonicClockApartFromTheWallClock() {
+    void skewsMonotonicAndWallClocksIndependently() {
         SharedClocks.Hold slow = holds.hold(node, Skew.NONE, skew(0, -0.5));
         holds.hold(node, skew(7, 0), Skew.NONE);
-        pass(4);
+        advanceSeconds(4);
 
-        assertThat(seconds(slow.monotonicSeen())).isCloseTo(-2, within(0.001));
+        assertThat(seconds(slow.measuredMonotonicOffset())).isCloseTo(-2, within(0.001));
         assertThat(seconds(clocks.offset(node))).isCloseTo(7, within(0.001));
     }
 
     @Test
-    void aStrobeChangesItsOwnShareAlone() {
+    void changeAffectsOnlyItsOwnHold() {
         holds.hold(node, skew(1, 0), Skew.NONE);
         SharedClocks.Hold strobe = holds.hold(node, skew(10, 0), Skew.NONE);
 
@@ -87,7 +87,7 @@ class SharedClocksTest {
     }
 
     @Test
-    void closingTwiceTakesOneShareBack() {
+    void closeIsIdempotent() {
         SharedClocks.Hold first = holds.hold(node, skew(5, 0), Skew.NONE);
         holds.hold(node, skew(5, 0), Skew.NONE);
 
@@ -97,7 +97,7 @@ class SharedClocksTest {
         assertThat(clocks.offset(node)).isEqualTo(Duration.ofSeconds(5));
     }
 
-    private void pass(long seconds) {
+    private void advanceSeconds(long seconds) {
         now.addAndGet(Duration.ofSeconds(seconds).toNanos());
     }
 
@@ -110,46 +110,46 @@ class SharedClocksTest {
     }
 
     /** Clocks driven by the test's fake time. Like the real ones, they stop and resume the process on every change. */
-    private final class Recording implements ClockControl {
+    private final class FakeClocks implements ClockControl {
         private final Map<Node, Skewed> skews = new ConcurrentHashMap<>();
 
         @Override
-        public Optional<String> refusal() {
+        public Optional<String> unsupportedReason() {
             return Optional.empty();
         }
 
         @Override
-        public Optional<String> monotonicRefusal() {
+        public Optional<String> monotonicUnsupportedReason() {
             return Optional.empty();
         }
 
         @Override
-        public void skew(Node which, Skew wall, Skew monotonic) {
-            stopAndContinue(which);
-            skews.put(which, new Skewed(wall, monotonic, now.get()));
+        public void skew(Node target, Skew wall, Skew monotonic) {
+            stopAndContinue(target);
+            skews.put(target, new Skewed(wall, monotonic, now.get()));
         }
 
         @Override
-        public void reset(Node which) {
-            stopAndContinue(which);
-            skews.remove(which);
+        public void reset(Node target) {
+            stopAndContinue(target);
+            skews.remove(target);
         }
 
         @Override
-        public Duration offset(Node which) {
-            Skewed skewed = skews.get(which);
+        public Duration offset(Node target) {
+            Skewed skewed = skews.get(target);
             return skewed == null ? Duration.ZERO : ahead(skewed.wall(), skewed.since());
         }
 
         @Override
-        public Duration monotonicOffset(Node which) {
-            Skewed skewed = skews.get(which);
+        public Duration monotonicOffset(Node target) {
+            Skewed skewed = skews.get(target);
             return skewed == null ? Duration.ZERO : ahead(skewed.monotonic(), skewed.since());
         }
 
-        private void stopAndContinue(Node which) {
-            cluster.processes().pause(which);
-            cluster.processes().resume(which);
+        private void stopAndContinue(Node target) {
+            cluster.processes().pause(target);
+            cluster.processes().resume(target);
         }
 
         private Duration ahead(Skew skew, long since) {

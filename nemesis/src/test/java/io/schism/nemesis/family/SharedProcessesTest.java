@@ -24,7 +24,7 @@ class SharedProcessesTest {
     private final Node node = cluster.node(1);
 
     @Test
-    void aNodeHeldDeadTwiceStartsWithTheLast() {
+    void restartsNodeOnlyWhenLastKillIsReleased() {
         Hold first = holds.kill(node);
         Hold second = holds.terminate(node);
 
@@ -36,7 +36,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aKillThatHealsWhileAPauseHoldsLeavesThePause() {
+    void nodeIsPausedWhenKillHealsDuringPause() {
         Hold pause = holds.pause(node);
         Hold kill = holds.kill(node);
 
@@ -48,7 +48,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aPauseThatHealsWhileAKillHoldsLeavesTheDead() {
+    void nodeStaysDeadWhenPauseHealsDuringKill() {
         Hold kill = holds.kill(node);
         Hold pause = holds.pause(node);
 
@@ -60,7 +60,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aNodeIsBroughtBackAlsoWhenTheWorkOnItWasInterrupted() {
+    void restartsNodeWhenActionIsInterrupted() {
         assertThatThrownBy(() -> holds.whileDead(node, dead -> {
                     Thread.currentThread().interrupt();
                     throw new FaultException("interrupted");
@@ -73,7 +73,7 @@ class SharedProcessesTest {
 
     /** The kernel reports an empty or still-freezing cgroup as not frozen, but new processes in it still freeze. */
     @Test
-    void aNodeThatDoesNotSeemFrozenIsThawedAllTheSame() {
+    void thawsNodeEvenWhenNotReportedFrozen() {
         Hold freeze = holds.freeze(node);
         freezer.hide(true);
 
@@ -84,7 +84,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aFrozenNodeIsThawedToDieAndFrozenAgainWhenItComesBack() {
+    void thawsNodeForKillAndRefreezesAfterRestart() {
         Hold freeze = holds.freeze(node);
         Hold kill = holds.kill(node);
         assertThat(freezer.frozen(node)).isFalse();
@@ -98,7 +98,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aRestartOfANodeHeldDeadLeavesItDead() {
+    void restartLeavesKilledNodeDead() {
         Hold kill = holds.kill(node);
 
         holds.restart(node);
@@ -108,7 +108,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aRestartOfAPausedNodeLeavesItPausedWithANewPid() {
+    void restartLeavesPausedNodePausedWithNewPid() {
         Hold pause = holds.pause(node);
         Optional<Long> before = holds.pid(node);
 
@@ -120,7 +120,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aNodeThatDiedByItselfIsRestoredUnlessHeld() {
+    void restoresCrashedNodeUnlessHeldDead() {
         cluster.processes().kill(node);
         holds.restore(node);
         assertThat(holds.state(node)).isEqualTo(State.RUNNING);
@@ -132,7 +132,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void closingTwiceWithdrawsOnce() {
+    void closeIsIdempotent() {
         Hold first = holds.kill(node);
         Hold second = holds.kill(node);
 
@@ -144,7 +144,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aHealingThatFailedCanBeTriedAgain() {
+    void closeRetriesAfterFailure() {
         Hold kill = holds.kill(node);
         cluster.processes().failStarts(1);
 
@@ -155,7 +155,7 @@ class SharedProcessesTest {
     }
 
     @Test
-    void aDemandThatCannotBeMetIsNotHeld() {
+    void releasesHoldWhenStateCannotBeReached() {
         SharedProcesses noFreezer = new SharedProcesses(cluster.processes(), Optional.empty());
 
         assertThatThrownBy(() -> noFreezer.freeze(node)).isInstanceOf(FaultException.class);
@@ -170,30 +170,30 @@ class SharedProcessesTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void randomDemandsAreMetAndEndInAHealthyCluster(long seed) {
+    void randomHoldsAreHonoredAndEndInHealthyCluster(long seed) {
         Random random = new Random(seed);
-        List<Demanded> open = new ArrayList<>();
+        List<OpenHold> open = new ArrayList<>();
         for (int step = 0; step < 2_000; step++) {
             if (!open.isEmpty() && random.nextInt(5) < 2) {
                 open.remove(random.nextInt(open.size())).hold().close();
             } else {
-                demand(random, open);
+                applyRandomAction(random, open);
             }
             cluster.nodes().forEach(each -> assertMet(each, open, seed));
         }
-        open.forEach(demanded -> demanded.hold().close());
+        open.forEach(openHold -> openHold.hold().close());
 
         assertThat(cluster.healthy()).as("seed " + seed).isTrue();
         assertThat(cluster.nodes()).noneMatch(freezer::frozen);
     }
 
-    private void demand(Random random, List<Demanded> open) {
+    private void applyRandomAction(Random random, List<OpenHold> open) {
         Node victim = cluster.nodes().get(random.nextInt(3));
         switch (random.nextInt(7)) {
-            case 0 -> open.add(new Demanded(victim, Kind.DEAD, holds.kill(victim)));
-            case 1 -> open.add(new Demanded(victim, Kind.DEAD, holds.terminate(victim)));
-            case 2, 3 -> open.add(new Demanded(victim, Kind.PAUSED, holds.pause(victim)));
-            case 4 -> open.add(new Demanded(victim, Kind.FROZEN, holds.freeze(victim)));
+            case 0 -> open.add(new OpenHold(victim, Kind.DEAD, holds.kill(victim)));
+            case 1 -> open.add(new OpenHold(victim, Kind.DEAD, holds.terminate(victim)));
+            case 2, 3 -> open.add(new OpenHold(victim, Kind.PAUSED, holds.pause(victim)));
+            case 4 -> open.add(new OpenHold(victim, Kind.FROZEN, holds.freeze(victim)));
             case 5 -> holds.restart(victim);
             default -> {
                 cluster.processes().kill(victim);
@@ -203,22 +203,22 @@ class SharedProcessesTest {
         }
     }
 
-    private void assertMet(Node each, List<Demanded> open, long seed) {
+    private void assertMet(Node each, List<OpenHold> open, long seed) {
         State state = holds.state(each);
-        if (demands(each, Kind.DEAD, open)) {
+        if (isHeld(each, Kind.DEAD, open)) {
             assertThat(state).as("seed " + seed).isEqualTo(State.DEAD);
-        } else if (demands(each, Kind.FROZEN, open)) {
+        } else if (isHeld(each, Kind.FROZEN, open)) {
             assertThat(freezer.frozen(each)).as("seed " + seed).isTrue();
         } else {
             assertThat(freezer.frozen(each)).as("seed " + seed).isFalse();
             assertThat(state)
                     .as("seed " + seed)
-                    .isEqualTo(demands(each, Kind.PAUSED, open) ? State.PAUSED : State.RUNNING);
+                    .isEqualTo(isHeld(each, Kind.PAUSED, open) ? State.PAUSED : State.RUNNING);
         }
     }
 
-    private static boolean demands(Node node, Kind kind, List<Demanded> open) {
-        return open.stream().anyMatch(demanded -> demanded.node().equals(node) && demanded.kind() == kind);
+    private static boolean isHeld(Node node, Kind kind, List<OpenHold> open) {
+        return open.stream().anyMatch(openHold -> openHold.node().equals(node) && openHold.kind() == kind);
     }
 
     private enum Kind {
@@ -227,5 +227,5 @@ class SharedProcessesTest {
         PAUSED
     }
 
-    private record Demanded(Node node, Kind kind, Hold hold) {}
+    private record OpenHold(Node node, Kind kind, Hold hold) {}
 }

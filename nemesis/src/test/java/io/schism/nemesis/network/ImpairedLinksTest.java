@@ -2,14 +2,14 @@ package io.schism.nemesis.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.network.ImpairedLinks.Probing;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
-import io.schism.nemesis.target.ProbeAnswers;
+import io.schism.nemesis.target.ProbeResults;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,76 +19,77 @@ import org.junit.jupiter.api.Test;
 
 class ImpairedLinksTest {
     private static final Link LINK = new Link(new Node("n2"), new Node("n1"));
-    private static final Optional<Duration> ANSWER = Optional.of(Duration.ofMillis(4));
+    private static final Optional<Duration> ROUND_TRIP = Optional.of(Duration.ofMillis(4));
 
     @Test
-    void isNotProvedWhenPacketsAreCountedAndAProbeGetsThroughAllTheSame() {
-        Proof proof = impaired(Map.of("n1–n2", ANSWER), Probing.SILENCE).prove();
+    void partitionIsNotVerifiedWhenProbeSucceeds() {
+        Verification verification =
+                impaired(Map.of("n1–n2", ROUND_TRIP), Probing.MUST_FAIL).verify();
 
-        assertThat(proof.happened()).isFalse();
-        assertThat(proof.sentence())
+        assertThat(verification.verified()).isFalse();
+        assertThat(verification.message())
                 .isEqualTo("7 packets blocked on 1 link; 1 of 1 probe succeeded, median RTT 4.0 ms");
     }
 
     @Test
-    void isProvedWhenNoProbeIsAnswered() {
-        Proof proof =
-                impaired(Map.of("n1–n2", Optional.empty()), Probing.SILENCE).prove();
+    void partitionIsVerifiedWhenAllProbesFail() {
+        Verification verification =
+                impaired(Map.of("n1–n2", Optional.empty()), Probing.MUST_FAIL).verify();
 
-        assertThat(proof.happened()).isTrue();
-        assertThat(proof.sentence()).isEqualTo("7 packets blocked on 1 link; 0 of 1 probe succeeded");
-        assertThat(proof.measures()).containsEntry("probes", Map.of("n1–n2", "silent"));
+        assertThat(verification.verified()).isTrue();
+        assertThat(verification.message()).isEqualTo("7 packets blocked on 1 link; 0 of 1 probe succeeded");
+        assertThat(verification.measurements()).containsEntry("probes", Map.of("n1–n2", "silent"));
     }
 
     @Test
-    void isProvedWhenALinkIsBadAndNotSilent() {
-        assertThat(impaired(Map.of("n1–n2", ANSWER), Probing.ANSWERED_OR_NOT)
-                        .prove()
-                        .happened())
+    void degradedLinkIsVerifiedWhenProbeSucceeds() {
+        assertThat(impaired(Map.of("n1–n2", ROUND_TRIP), Probing.INFORMATIONAL)
+                        .verify()
+                        .verified())
                 .isTrue();
     }
 
     @Test
-    void sendsNoProbeWhereTheProbeWouldBeWhatIsHit() {
-        assertThat(impaired(Map.of("n1–n2", ANSWER), Probing.NONE).prove().sentence())
+    void sendsNoProbeWhenProbingIsOff() {
+        assertThat(impaired(Map.of("n1–n2", ROUND_TRIP), Probing.NONE).verify().message())
                 .doesNotContain("prob");
     }
 
     @Test
-    void remembersWhatProbesFoundBefore() {
-        assertThat(ImpairedLinks.before(network(Map.of("n1–n2", ANSWER)), List.of(LINK)))
+    void recordsProbeBaseline() {
+        assertThat(ImpairedLinks.before(network(Map.of("n1–n2", ROUND_TRIP)), List.of(LINK)))
                 .isEqualTo(Map.of("probes", Map.of("n1–n2", 4.0)));
         assertThat(ImpairedLinks.before(network(Map.of()), List.of(LINK))).isEmpty();
     }
 
     @Test
-    void namesAPairOfNodesOneWay() {
-        assertThat(ProbeAnswers.pair(LINK))
-                .isEqualTo(ProbeAnswers.pair(LINK.reversed()))
+    void pairNameIgnoresDirection() {
+        assertThat(ProbeResults.pair(LINK))
+                .isEqualTo(ProbeResults.pair(LINK.reversed()))
                 .isEqualTo("n1–n2");
     }
 
-    private static ImpairedLinks impaired(Map<String, Optional<Duration>> answers, Probing probing) {
-        NetworkControl network = network(answers);
+    private static ImpairedLinks impaired(Map<String, Optional<Duration>> roundTrips, Probing probing) {
+        NetworkControl network = network(roundTrips);
         return new ImpairedLinks(
-                network.impose(new LinkImpairment.Drop(), List.of(LINK)), "blocked", List.of(LINK), network, probing);
+                network.impair(new LinkImpairment.Drop(), List.of(LINK)), "blocked", List.of(LINK), network, probing);
     }
 
-    private static NetworkControl network(Map<String, Optional<Duration>> answers) {
+    private static NetworkControl network(Map<String, Optional<Duration>> roundTrips) {
         return new NetworkControl() {
             @Override
-            public Optional<String> refusal(LinkImpairment impairment) {
+            public Optional<String> unsupportedReason(LinkImpairment impairment) {
                 return Optional.empty();
             }
 
             @Override
-            public Optional<ProbeAnswers> probe(Collection<Link> links) {
-                return answers.isEmpty() ? Optional.empty() : Optional.of(new ProbeAnswers(answers));
+            public Optional<ProbeResults> probe(Collection<Link> links) {
+                return roundTrips.isEmpty() ? Optional.empty() : Optional.of(new ProbeResults(roundTrips));
             }
 
             @Override
-            public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
-                return new Imposed() {
+            public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
+                return new ActiveLinkImpairment() {
                     @Override
                     public long affected() {
                         return 7;

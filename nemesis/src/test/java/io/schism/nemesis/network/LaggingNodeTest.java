@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class LaggingNodeTest {
     private final BlockingQueue<Collection<Link>> delayed = new LinkedBlockingQueue<>();
-    private final AtomicInteger inForce = new AtomicInteger();
+    private final AtomicInteger activeDelays = new AtomicInteger();
 
     @Test
-    void letsOneNodeAfterTheOtherHearTheOthersLater() throws InterruptedException {
+    void delaysInboundTrafficOfOneNodeAtATime() throws InterruptedException {
         List<Node> nodes = List.of(new Node("n1"), new Node("n2"), new Node("n3"));
 
         LaggingNode lagging = LaggingNode.start(new Delays(), nodes, 1);
@@ -37,21 +37,21 @@ class LaggingNodeTest {
         assertThat(second)
                 .extracting(Link::to)
                 .doesNotContain(first.iterator().next().to());
-        assertThat(inForce).hasValue(0);
+        assertThat(activeDelays).hasValue(0);
     }
 
     private final class Delays implements NetworkControl {
         @Override
-        public Optional<String> refusal(LinkImpairment impairment) {
+        public Optional<String> unsupportedReason(LinkImpairment impairment) {
             return Optional.empty();
         }
 
         @Override
-        public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
+        public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
             assertThat(impairment).isInstanceOf(Delay.class);
-            assertThat(inForce.incrementAndGet()).as("nodes that lag").isEqualTo(1);
+            assertThat(activeDelays.incrementAndGet()).as("nodes that lag").isEqualTo(1);
             delayed.add(links);
-            return new Imposed() {
+            return new ActiveLinkImpairment() {
                 @Override
                 public long affected() {
                     return 0;
@@ -64,7 +64,7 @@ class LaggingNodeTest {
 
                 @Override
                 public void close() {
-                    inForce.decrementAndGet();
+                    activeDelays.decrementAndGet();
                 }
             };
         }

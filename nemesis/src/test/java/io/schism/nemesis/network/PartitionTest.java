@@ -2,8 +2,8 @@ package io.schism.nemesis.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
@@ -23,22 +23,24 @@ class PartitionTest {
 
     @ParameterizedTest
     @EnumSource(Shape.class)
-    void holdsTrafficAndLetsItGoAgain(Shape shape) {
+    void blocksTrafficUntilHealed(Shape shape) {
         Fault fault = fault(shape, cluster);
 
-        Healing healing = fault.inject();
+        ActiveFault activeFault = fault.inject();
 
         assertThat(fault.impact().cut()).noneMatch(cluster.network()::passes);
-        assertThat(healing.prove().happened()).as(healing.prove().sentence()).isTrue();
-        healing.close();
+        assertThat(activeFault.verify().verified())
+                .as(activeFault.verify().message())
+                .isTrue();
+        activeFault.close();
         assertThat(fault.impact().cut()).allMatch(cluster.network()::passes);
         assertThat(cluster.healthy()).isTrue();
     }
 
     @Test
-    void leavesAnOverlappingPartitionInForce() {
-        Healing first = fault(Shape.HALVES, cluster).inject();
-        Healing second = fault(Shape.LEADER, cluster).inject();
+    void healingLeavesOverlappingPartitionActive() {
+        ActiveFault first = fault(Shape.HALVES, cluster).inject();
+        ActiveFault second = fault(Shape.LEADER, cluster).inject();
         Link both = new Link(cluster.node(1), cluster.node(3));
 
         first.close();
@@ -49,17 +51,17 @@ class PartitionTest {
     }
 
     @Test
-    void isNotProvedWhenNobodySpeaks() {
+    void isNotVerifiedWithoutTraffic() {
         cluster.nodes().forEach(cluster.processes()::kill);
 
-        Healing healing = fault(Shape.HALVES, cluster).inject();
+        ActiveFault activeFault = fault(Shape.HALVES, cluster).inject();
 
-        assertThat(healing.prove().happened()).isFalse();
-        assertThat(healing.prove().sentence()).isEqualTo("0 bytes blocked on 12 links");
+        assertThat(activeFault.verify().verified()).isFalse();
+        assertThat(activeFault.verify().message()).isEqualTo("0 bytes blocked on 12 links");
     }
 
     @Test
-    void cutsTheLeaderOfTheMoment() {
+    void targetsCurrentLeader() {
         cluster.lead(cluster.node(4));
 
         assertThat(fault(Shape.LEADER, cluster).impact().targets()).containsExactly(cluster.node(4));
@@ -69,7 +71,7 @@ class PartitionTest {
     }
 
     @Test
-    void aBridgeOrAStarIsAboutAFollowerSoThatTheLeaderIsCutFromSomebody() {
+    void bridgeAndStarAlwaysCutALeaderLink() {
         for (int leader = 1; leader <= 5; leader++) {
             Node leading = cluster.node(leader);
             cluster.lead(leading);
@@ -82,21 +84,20 @@ class PartitionTest {
     }
 
     @Test
-    void isRefusedWithOneNodeAndWhereNothingCanBeDropped() {
+    void isUnsupportedWithOneNodeOrWithoutDrop() {
         FaultVariant halves = Partition.family().variant("halves").orElseThrow();
         cluster.network().refuse(Set.of("drop"));
 
-        assertThat(halves.refusal(new SimulatedCluster(1).controls()))
+        assertThat(halves.unsupportedReason(new SimulatedCluster(1).controls()))
                 .contains("requires at least 2 nodes, but the cluster has 1; use --nodes 3");
-        assertThat(halves.refusal(cluster.controls())).contains("this network has no drop; use --env docker");
-        assertThat(halves.refusal(new SimulatedCluster(2).controls())).isEmpty();
+        assertThat(halves.unsupportedReason(cluster.controls())).contains("this network has no drop; use --env docker");
+        assertThat(halves.unsupportedReason(new SimulatedCluster(2).controls())).isEmpty();
     }
 
     private static Fault fault(Shape shape, SimulatedCluster cluster) {
-        PlannedFault planned =
-                new PlannedFault(1, Duration.ZERO, Duration.ZERO, "partition", shape.word(), 11, Map.of());
+        PlannedFault planned = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "partition", shape.id(), 11, Map.of());
         return Partition.family()
-                .variant(shape.word())
+                .variant(shape.id())
                 .orElseThrow()
                 .create(planned, cluster.controls(), new Random(planned.seed()));
     }

@@ -23,9 +23,9 @@ class ScopeTest {
         "clients,   clients→n1 n1→clients",
         "all,       clients→n1 n1→clients n1→n2 n1→n3 n2→n1 n3→n1",
     })
-    void isOnTheLinksOfTheNode(String word, String links) {
+    void selectsLinksOfTargetNode(String scope, String links) {
         PlannedFault planned =
-                new PlannedFault(1, Duration.ZERO, Duration.ZERO, "packet", "delay", 1, Map.of("links", word));
+                new PlannedFault(1, Duration.ZERO, Duration.ZERO, "packet", "delay", 1, Map.of("links", scope));
 
         String found = planned.get(Scope.LINKS).links(ALL.subList(0, 1), ALL).stream()
                 .map(Link::toString)

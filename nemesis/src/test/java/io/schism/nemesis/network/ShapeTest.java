@@ -81,7 +81,7 @@ class ShapeTest {
         "STAR, 3, 2→3 3→2",
         "STAR, 5, 2→3 2→4 2→5 3→2 3→4 3→5 4→2 4→3 4→5 5→2 5→3 5→4",
     })
-    void cutsTheseLinks(Shape shape, int size, String links) {
+    void cutsExpectedLinks(Shape shape, int size, String links) {
         Set<Link> expected = List.of(links.split(" ")).stream()
                 .map(link -> link.split("→"))
                 .map(ends -> new Link(new Node("n" + ends[0]), new Node("n" + ends[1])))
@@ -92,18 +92,18 @@ class ShapeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 6, 7, 8, 9})
-    void inARingEveryNodeHearsAMajorityAndNoTwoTheSame(int size) {
+    void ringGivesEveryNodeADifferentMajority(int size) {
         List<Node> nodes = nodes(size);
         Set<Link> cut = Shape.MAJORITIES_RING.cut(nodes).links();
 
-        List<Set<Node>> heard = nodes.stream()
-                .map(hearer -> nodes.stream()
-                        .filter(node -> node.equals(hearer) || !cut.contains(new Link(node, hearer)))
+        List<Set<Node>> visibleNodes = nodes.stream()
+                .map(receiver -> nodes.stream()
+                        .filter(node -> node.equals(receiver) || !cut.contains(new Link(node, receiver)))
                         .collect(Collectors.toSet()))
                 .toList();
 
-        assertThat(heard).allSatisfy(set -> assertThat(set).hasSizeBetween(size / 2 + 1, size - 1));
-        assertThat(heard).doesNotHaveDuplicates();
+        assertThat(visibleNodes).allSatisfy(set -> assertThat(set).hasSizeBetween(size / 2 + 1, size - 1));
+        assertThat(visibleNodes).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
@@ -121,8 +121,8 @@ class ShapeTest {
 
     @ParameterizedTest
     @EnumSource(Shape.class)
-    void everyShapeCutsSomethingInTheSmallestClusterItTakes(Shape shape) {
-        for (int size = shape.fewestNodes(); size <= 9; size++) {
+    void cutsLinksAtEverySupportedClusterSize(Shape shape) {
+        for (int size = shape.minNodes(); size <= 9; size++) {
             Cut cut = shape.cut(nodes(size));
             assertThat(cut.links()).as(shape + " of " + size).isNotEmpty();
             assertThat(cut.targets()).isNotEmpty().isSorted();
@@ -135,8 +135,8 @@ class ShapeTest {
         "LEADER_DROP_INBOUND, 3, 'n2,n3 ↛ n1'",
         "BRIDGE, 3, 'n2 | n3, n1 sees both'"
     })
-    void saysInWordsWhatIsCut(Shape shape, int size, String words) {
-        assertThat(shape.cut(nodes(size)).words()).isEqualTo(words);
+    void describesCut(Shape shape, int size, String description) {
+        assertThat(shape.cut(nodes(size)).description()).isEqualTo(description);
     }
 
     private static List<Node> side(String sides, int which) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.target.Node;
 import java.util.List;
 import java.util.Map;
@@ -18,35 +18,37 @@ class MemberViewsTest {
     private static final List<Node> WITHOUT = List.of(N1, N2);
 
     @Test
-    void oneMemberThatKnowsIsEnough() {
-        Proof proof = gone(Map.of(N1, ALL, N2, WITHOUT));
+    void isVerifiedWhenOneMemberReportsChange() {
+        Verification verification = verifyRemoval(Map.of(N1, ALL, N2, WITHOUT));
 
-        assertThat(proof.happened()).isTrue();
-        assertThat(proof.sentence()).isEqualTo("members were [n1, n2, n3] and are now [n1, n2] according to [n2]");
+        assertThat(verification.verified()).isTrue();
+        assertThat(verification.message())
+                .isEqualTo("members were [n1, n2, n3] and are now [n1, n2] according to [n2]");
     }
 
     @Test
-    void membersThatKnowOfNoChangeDisproveIt() {
-        Proof proof = gone(Map.of(N2, ALL));
+    void isNotVerifiedWhenNoMemberReportsChange() {
+        Verification verification = verifyRemoval(Map.of(N2, ALL));
 
-        assertThat(proof.happened()).isFalse();
-        assertThat(proof.sentence()).isEqualTo("members were [n1, n2, n3] and are now [n1, n2, n3] according to [n2]");
+        assertThat(verification.verified()).isFalse();
+        assertThat(verification.message())
+                .isEqualTo("members were [n1, n2, n3] and are now [n1, n2, n3] according to [n2]");
     }
 
     @Test
-    void anEmptyNodeThatHasNotJoinedProvesNothing() {
-        assertThat(gone(Map.of(N1, ALL, N2, List.of())).happened()).isFalse();
-        assertThatThrownBy(() -> gone(Map.of(N2, List.of()))).isInstanceOf(FaultException.class);
+    void ignoresNodeThatHasNotJoined() {
+        assertThat(verifyRemoval(Map.of(N1, ALL, N2, List.of())).verified()).isFalse();
+        assertThatThrownBy(() -> verifyRemoval(Map.of(N2, List.of()))).isInstanceOf(FaultException.class);
     }
 
     @Test
-    void nobodyToAskIsNoAnswer() {
-        assertThatThrownBy(() -> gone(Map.of()))
+    void throwsWhenNoMemberResponds() {
+        assertThatThrownBy(() -> verifyRemoval(Map.of()))
                 .isInstanceOf(FaultException.class)
                 .hasMessage("no member returned the list of members");
     }
 
-    private static Proof gone(Map<Node, List<Node>> seen) {
-        return MemberViews.proof(ALL, seen, now -> !now.contains(N3));
+    private static Verification verifyRemoval(Map<Node, List<Node>> views) {
+        return MemberViews.verify(ALL, views, now -> !now.contains(N3));
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.HalfDoneException;
-import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -25,29 +25,29 @@ class RestoreSnapshotTest {
     private final Set<Node> replaced = ConcurrentHashMap.newKeySet();
 
     @Test
-    void putsAllNodesBackWhenEachCanReadTheSnapshot() {
-        assertThat(restore().inject().prove().happened()).isTrue();
+    void restoresAllNodesWhenStagingSucceeds() {
+        assertThat(restore().inject().verify().verified()).isTrue();
 
         assertThat(replaced).containsExactlyInAnyOrderElementsOf(cluster.nodes());
     }
 
     @Test
-    void touchesNothingWhenANodeCannotReadTheSnapshot() {
+    void isSkippedWhenStagingFails() {
         unreadable.add(cluster.node(2));
 
         assertThatThrownBy(() -> restore().inject())
-                .isInstanceOf(NotNowException.class)
+                .isInstanceOf(FaultSkippedException.class)
                 .hasMessage("n2 has no etcdutl");
 
         assertThat(replaced).isEmpty();
     }
 
     @Test
-    void saysSoWhenItBreaksOffAfterTheFirstChange() {
+    void reportsPartialInjectionWhenRestoreFails() {
         broken.add(cluster.node(2));
 
         assertThatThrownBy(() -> restore().inject())
-                .isInstanceOf(HalfDoneException.class)
+                .isInstanceOf(PartialInjectionException.class)
                 .hasMessage("n2 has a read-only disk");
 
         assertThat(cluster.healthy()).isTrue();
@@ -59,43 +59,43 @@ class RestoreSnapshotTest {
 
     /** Wraps the simulated snapshot control so that chosen nodes fail to stage or restore. */
     private final class Snapshots implements SnapshotControl {
-        private final SnapshotControl sound;
+        private final SnapshotControl delegate;
 
-        Snapshots(SnapshotControl sound) {
-            this.sound = sound;
+        Snapshots(SnapshotControl delegate) {
+            this.delegate = delegate;
         }
 
         @Override
-        public Optional<String> refusal() {
-            return sound.refusal();
+        public Optional<String> unsupportedReason() {
+            return delegate.unsupportedReason();
         }
 
         @Override
-        public long position() {
-            return sound.position();
+        public long revision() {
+            return delegate.revision();
         }
 
         @Override
-        public Saved save() {
-            return sound.save();
+        public SavedSnapshot save() {
+            return delegate.save();
         }
 
         @Override
-        public void stage(Saved saved, Node node, long ahead) {
+        public void stage(SavedSnapshot saved, Node node, long ahead) {
             if (unreadable.contains(node)) {
                 throw new FaultException(node + " has no etcdutl");
             }
             assertThat(cluster.processes().state(node)).isEqualTo(State.RUNNING);
-            sound.stage(saved, node, ahead);
+            delegate.stage(saved, node, ahead);
         }
 
         @Override
-        public void putBack(Saved saved, Node dead, long ahead) {
+        public void restoreFrom(SavedSnapshot saved, Node dead, long ahead) {
             replaced.add(dead);
             if (broken.contains(dead)) {
                 throw new FaultException(dead + " has a read-only disk");
             }
-            sound.putBack(saved, dead, ahead);
+            delegate.restoreFrom(saved, dead, ahead);
         }
     }
 }

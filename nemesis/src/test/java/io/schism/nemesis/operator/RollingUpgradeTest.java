@@ -3,9 +3,9 @@ package io.schism.nemesis.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
-import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.target.UpgradeControl;
 import java.lang.reflect.Proxy;
@@ -22,23 +22,23 @@ class RollingUpgradeTest {
     private final SimulatedCluster cluster = new SimulatedCluster(3);
 
     @Test
-    void isLeftOutWhileAnotherRollsAndIsHadAgainAfterIt() {
-        Healing first = upgrade().inject();
+    void isSkippedOnlyWhileAnotherUpgradeIsInProgress() {
+        ActiveFault first = upgrade().inject();
 
         assertThatThrownBy(() -> upgrade().inject())
-                .isInstanceOf(NotNowException.class)
+                .isInstanceOf(FaultSkippedException.class)
                 .hasMessage("another version change is in progress");
 
         first.close();
         assertThat(versions()).containsOnly("3.7.4");
-        Healing second = upgrade().inject();
+        ActiveFault second = upgrade().inject();
         second.close();
-        assertThat(second.prove().happened()).isTrue();
+        assertThat(second.verify().verified()).isTrue();
         assertThat(versions()).containsOnly("3.6.17");
     }
 
     @Test
-    void saysWhichWayItGoes() {
+    void nameShowsUpgradeOrDowngrade() {
         RollingUpgrade up = upgrade();
         up.inject().close();
 
@@ -56,7 +56,7 @@ class RollingUpgradeTest {
         return new RollingUpgrade(
                 List.copyOf(cluster.nodes()),
                 NEVER,
-                Versions.next(cluster.operator()),
+                VersionChange.describeNext(cluster.operator()),
                 cluster.allControls(),
                 cluster.operator());
     }
@@ -69,13 +69,13 @@ class RollingUpgradeTest {
                 throw new FaultException("no leader");
             }
         });
-        Healing healing = new RollingUpgrade(
+        ActiveFault activeFault = new RollingUpgrade(
                         List.copyOf(cluster.nodes()), NEVER, "upgrade", cluster.allControls(), flaky)
                 .inject();
 
-        assertThatThrownBy(healing::close).hasMessage("no leader");
-        healing.close();
-        healing.close();
+        assertThatThrownBy(activeFault::close).hasMessage("no leader");
+        activeFault.close();
+        activeFault.close();
 
         assertThat(ends).hasValue(2);
         upgrade().inject().close();
@@ -86,13 +86,13 @@ class RollingUpgradeTest {
     void isNotSkippedWhenItsRollbackFailed() {
         UpgradeControl stuck = intercept("begin", () -> {
             FaultException refused = new FaultException("not all members are ready");
-            FaultException.undo(refused, () -> {
+            FaultException.rollBack(refused, () -> {
                 throw new FaultException("the downgrade cannot be cancelled");
             });
             throw refused;
         });
 
-        assertThatThrownBy(() -> Versions.change(cluster.allControls(), stuck))
+        assertThatThrownBy(() -> VersionChange.change(cluster.allControls(), stuck))
                 .isExactlyInstanceOf(FaultException.class);
     }
 

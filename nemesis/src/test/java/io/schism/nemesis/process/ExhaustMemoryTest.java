@@ -3,17 +3,17 @@ package io.schism.nemesis.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
-import io.schism.nemesis.NotNowException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MemoryControl;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.util.List;
@@ -34,22 +34,23 @@ class ExhaustMemoryTest {
     private final Node second = cluster.node(2);
 
     @Test
-    void provesTheKernelsDeedAndStartsTheNodeAgain() {
-        Healing healing = new ExhaustMemory(List.of(second), memory, holds).inject();
+    void verifiesOomKillAndRestartsNode() {
+        ActiveFault activeFault = new ExhaustMemory(List.of(second), memory, holds).inject();
 
-        assertThat(healing.prove()).isEqualTo(new Proof(true, "n2 was OOM-killed 1 time", Map.of("n2", 1L)));
-        healing.close();
+        assertThat(activeFault.verify())
+                .isEqualTo(new Verification(true, "n2 was OOM-killed 1 time", Map.of("n2", 1L)));
+        activeFault.close();
         assertThat(cluster.healthy()).isTrue();
     }
 
     @Test
-    void isLeftOutWhereAnotherFaultHoldsANode() {
+    void isSkippedWhenAnotherFaultStoppedATarget() {
         List<Function<Node, Hold>> others = List.of(holds::freeze, holds::pause, holds::kill);
         for (Function<Node, Hold> other : others) {
             try (Hold held = other.apply(second)) {
                 assertThat(held).isNotNull();
                 assertThatThrownBy(() -> new ExhaustMemory(List.of(first, second), memory, holds).inject())
-                        .isInstanceOf(NotNowException.class)
+                        .isInstanceOf(FaultSkippedException.class)
                         .hasMessageContaining("something else killed or stopped it");
                 assertThat(holds.state(first)).isEqualTo(State.RUNNING);
             }
@@ -58,25 +59,25 @@ class ExhaustMemoryTest {
     }
 
     @Test
-    void claimsNoDeathThatTheKernelDidNotCount() {
-        AtomicBoolean given = new AtomicBoolean();
-        MemoryControl idle = new Squeezing(node -> killedBySomebodyElse(node, given));
+    void isSkippedWhenNodeDiesWithoutOomKill() {
+        AtomicBoolean limitRemoved = new AtomicBoolean();
+        MemoryControl idle = new ScriptedMemory(node -> killWithoutOom(node, limitRemoved));
 
         assertThatThrownBy(() -> new ExhaustMemory(List.of(second), idle, holds).inject())
-                .isInstanceOf(NotNowException.class);
+                .isInstanceOf(FaultSkippedException.class);
 
-        assertThat(given).isTrue();
+        assertThat(limitRemoved).isTrue();
         assertThat(cluster.healthy()).isTrue();
     }
 
     @Test
-    void startsAgainWhomItKilledWhenItCannotLimitTheOther() {
-        MemoryControl half = new Squeezing(node -> {
+    void restartsKilledNodesWhenLimitingAnotherFails() {
+        MemoryControl half = new ScriptedMemory(node -> {
             cluster.processes().kill(node);
             if (node.equals(second)) {
                 throw new FaultException("could not limit the memory of n2");
             }
-            return memory.squeeze(node);
+            return memory.limitBelowUsage(node);
         });
 
         assertThatThrownBy(() -> new ExhaustMemory(List.of(first, second), half, holds).inject())
@@ -86,9 +87,9 @@ class ExhaustMemoryTest {
         assertThat(cluster.healthy()).isTrue();
     }
 
-    private Squeezed killedBySomebodyElse(Node node, AtomicBoolean given) {
+    private MemoryLimit killWithoutOom(Node node, AtomicBoolean limitRemoved) {
         cluster.processes().kill(node);
-        return new Squeezed() {
+        return new MemoryLimit() {
             @Override
             public long kills() {
                 return 0;
@@ -96,21 +97,21 @@ class ExhaustMemoryTest {
 
             @Override
             public void close() {
-                given.set(true);
+                limitRemoved.set(true);
             }
         };
     }
 
     /** A memory control that delegates to the given function. */
-    private record Squeezing(Function<Node, Squeezed> way) implements MemoryControl {
+    private record ScriptedMemory(Function<Node, MemoryLimit> behavior) implements MemoryControl {
         @Override
-        public Optional<String> refusal() {
+        public Optional<String> unsupportedReason() {
             return Optional.empty();
         }
 
         @Override
-        public Squeezed squeeze(Node node) {
-            return way.apply(node);
+        public MemoryLimit limitBelowUsage(Node node) {
+            return behavior.apply(node);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.schism.nemesis.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.Healing;
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.simulated.SimulatedCluster;
@@ -17,15 +17,15 @@ class RollingRestartTest {
     private final Controls controls = cluster.allControls();
 
     @Test
-    void passesOverANodeThatAnotherFaultHoldsDown() {
+    void skipsNodeThatAnotherFaultHoldsDead() {
         try (Hold dead = controls.processes().kill(cluster.node(1))) {
             assertThat(dead).isNotNull();
-            try (Healing rolling =
+            try (ActiveFault rolling =
                     new RollingRestart(List.copyOf(cluster.nodes()), Duration.ofMillis(1), controls).inject()) {
-                while (!rolling.prove().sentence().startsWith("2 of 3")) {
+                while (!rolling.verify().message().startsWith("2 of 3")) {
                     Thread.onSpinWait(); // bounded by the test timeout
                 }
-                assertThat(rolling.prove().happened()).isTrue();
+                assertThat(rolling.verify().verified()).isTrue();
             }
         }
         assertThat(cluster.healthy()).isTrue();

@@ -3,11 +3,11 @@ package io.schism.nemesis.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Healing;
-import io.schism.nemesis.NotNowException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.schedule.PlannedFault;
@@ -32,59 +32,60 @@ class StopFaultsTest {
     private final SharedProcesses holds = new SharedProcesses(cluster.processes(), Optional.empty());
 
     @Test
-    void killsAndStartsAgain() {
+    void killsAndRestarts() {
         List<Node> nodes = List.of(cluster.node(1), cluster.node(3));
 
-        Healing healing = new KillProcess(false, nodes, holds).inject();
+        ActiveFault activeFault = new KillProcess(false, nodes, holds).inject();
 
-        assertThat(healing.prove().happened()).isTrue();
-        assertThat(healing.prove().sentence()).isEqualTo("pid 1000 of n1 is gone; pid 1002 of n3 is gone");
-        healing.close();
+        assertThat(activeFault.verify().verified()).isTrue();
+        assertThat(activeFault.verify().message()).isEqualTo("pid 1000 of n1 is gone; pid 1002 of n3 is gone");
+        activeFault.close();
         assertThat(cluster.healthy()).isTrue();
         assertThat(cluster.processes().pid(cluster.node(1))).isPresent().isNotEqualTo(Optional.of(1000L));
     }
 
     @Test
-    void asksOnlyNodesThatWereAliveForTheProof() {
+    void verifiesOnlyNodesThatWereAlive() {
         Node replaced = cluster.node(1);
         cluster.processes().kill(replaced);
-        Healing healing = new KillProcess(false, List.of(replaced, cluster.node(2)), holds).inject();
+        ActiveFault activeFault = new KillProcess(false, List.of(replaced, cluster.node(2)), holds).inject();
         cluster.processes().start(replaced);
 
-        assertThat(healing.prove()).isEqualTo(new Proof(true, "pid 1001 of n2 is gone", Map.of("n2", "dead")));
+        assertThat(activeFault.verify())
+                .isEqualTo(new Verification(true, "pid 1001 of n2 is gone", Map.of("n2", "dead")));
     }
 
     @Test
-    void terminatesGently() {
-        Healing healing = new KillProcess(true, List.of(cluster.node(2)), holds).inject();
+    void terminatesGracefully() {
+        ActiveFault activeFault = new KillProcess(true, List.of(cluster.node(2)), holds).inject();
 
-        assertThat(healing.prove().happened()).isTrue();
+        assertThat(activeFault.verify().verified()).isTrue();
         assertThat(cluster.processes().calls()).containsExactly("terminate n2");
-        healing.close();
+        activeFault.close();
         assertThat(cluster.healthy()).isTrue();
     }
 
     @Test
     void pausesAndResumes() {
-        Healing healing = new PauseProcess(List.of(cluster.node(2)), holds).inject();
+        ActiveFault activeFault = new PauseProcess(List.of(cluster.node(2)), holds).inject();
 
-        assertThat(healing.prove()).isEqualTo(new Proof(true, "n2 is paused", Map.of("n2", "paused")));
-        healing.close();
+        assertThat(activeFault.verify()).isEqualTo(new Verification(true, "n2 is paused", Map.of("n2", "paused")));
+        activeFault.close();
         assertThat(cluster.healthy()).isTrue();
     }
 
     @Test
     @Timeout(30)
-    void redGateAKillThatIsGivenUpAtTheSecondNodeStartsTheFirstAgain() throws InterruptedException {
+    void restartsFirstNodeWhenKillIsInterruptedAtSecond() throws InterruptedException {
         Node second = cluster.node(2);
         CountDownLatch busy = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        Thread other = started(() -> holds.undisturbed(second, () -> {
+        Thread other = started(() -> holds.exclusively(second, () -> {
             busy.countDown();
-            awaited(release);
+            await(release);
         }));
         busy.await();
-        FutureTask<Healing> injection =
+        FutureTask<ActiveFault> injection =
                 new FutureTask<>(() -> new KillProcess(false, List.of(cluster.node(1), second), holds).inject());
         Thread injecting = started(injection);
         while (holds.state(cluster.node(1)) != State.DEAD) {
@@ -105,7 +106,7 @@ class StopFaultsTest {
 
     @Test
     @Timeout(30)
-    void aWipeThatIsGivenUpAtTheChangeOfMembersStartsTheNodeAgain() {
+    void restartsNodeWhenWipeIsInterruptedDuringRemoval() {
         MembershipControl stuck = (MembershipControl) Proxy.newProxyInstance(
                 MembershipControl.class.getClassLoader(),
                 new Class<?>[] {MembershipControl.class},
@@ -115,7 +116,7 @@ class StopFaultsTest {
                 });
 
         assertThatThrownBy(() -> new WipeNode(cluster.node(1), cluster.allControls(), stuck).inject())
-                .isInstanceOf(NotNowException.class)
+                .isInstanceOf(FaultSkippedException.class)
                 .hasMessageContaining("interrupted in remove");
 
         assertThat(Thread.interrupted()).isTrue();
@@ -123,28 +124,28 @@ class StopFaultsTest {
     }
 
     @Test
-    void aKillIsNotProvedWhenTheNodeCameBack() {
-        Healing healing = new KillProcess(false, List.of(cluster.node(2)), holds).inject();
+    void killIsNotVerifiedWhenNodeRestarted() {
+        ActiveFault activeFault = new KillProcess(false, List.of(cluster.node(2)), holds).inject();
 
         cluster.processes().start(cluster.node(2));
 
-        assertThat(healing.prove().happened()).isFalse();
-        assertThat(healing.prove().sentence()).isEqualTo("pid 1001 of n2 is still running or was restarted");
+        assertThat(activeFault.verify().verified()).isFalse();
+        assertThat(activeFault.verify().message()).isEqualTo("pid 1001 of n2 is still running or was restarted");
     }
 
     @Test
-    void aPauseIsNotProvedWhenTheNodeRuns() {
-        Healing healing = new PauseProcess(List.of(cluster.node(2)), holds).inject();
+    void pauseIsNotVerifiedWhenNodeRuns() {
+        ActiveFault activeFault = new PauseProcess(List.of(cluster.node(2)), holds).inject();
 
         cluster.processes().resume(cluster.node(2));
 
-        assertThat(healing.prove().happened()).isFalse();
+        assertThat(activeFault.verify().verified()).isFalse();
     }
 
     @Test
     void undoesTheFirstWhenTheSecondCannotBeKilled() {
-        ProcessControl stubborn = new Stubborn(cluster.processes(), cluster.node(2));
-        Fault fault = new KillProcess(false, cluster.nodes(), new SharedProcesses(stubborn, Optional.empty()));
+        ProcessControl unkillable = new UnkillableNode(cluster.processes(), cluster.node(2));
+        Fault fault = new KillProcess(false, cluster.nodes(), new SharedProcesses(unkillable, Optional.empty()));
 
         assertThat(org.assertj.core.api.Assertions.catchThrowable(fault::inject))
                 .hasMessage("node n2 should be DEAD but is RUNNING; see its log in the run directory");
@@ -153,7 +154,7 @@ class StopFaultsTest {
     }
 
     @Test
-    void hitsWhomTheVariantSays() {
+    void targetsNodesNamedByVariant() {
         cluster.lead(cluster.node(2));
         for (FaultFamily family : List.of(KillProcess.killing(), KillProcess.terminating(), PauseProcess.family())) {
             assertThat(fault(family, "leader").impact().targets()).containsExactly(cluster.node(2));
@@ -169,42 +170,42 @@ class StopFaultsTest {
     }
 
     /** A process control in which one node survives SIGKILL. */
-    private record Stubborn(ProcessControl others, Node node) implements ProcessControl {
+    private record UnkillableNode(ProcessControl others, Node node) implements ProcessControl {
         @Override
-        public State state(Node which) {
-            return others.state(which);
+        public State state(Node target) {
+            return others.state(target);
         }
 
         @Override
-        public Optional<Long> pid(Node which) {
-            return others.pid(which);
+        public Optional<Long> pid(Node target) {
+            return others.pid(target);
         }
 
         @Override
-        public void kill(Node which) {
-            if (!which.equals(node)) {
-                others.kill(which);
+        public void kill(Node target) {
+            if (!target.equals(node)) {
+                others.kill(target);
             }
         }
 
         @Override
-        public void terminate(Node which) {
-            others.terminate(which);
+        public void terminate(Node target) {
+            others.terminate(target);
         }
 
         @Override
-        public void start(Node which) {
-            others.start(which);
+        public void start(Node target) {
+            others.start(target);
         }
 
         @Override
-        public void pause(Node which) {
-            others.pause(which);
+        public void pause(Node target) {
+            others.pause(target);
         }
 
         @Override
-        public void resume(Node which) {
-            others.resume(which);
+        public void resume(Node target) {
+            others.resume(target);
         }
     }
 
@@ -215,7 +216,7 @@ class StopFaultsTest {
         return thread;
     }
 
-    private static void awaited(CountDownLatch latch) {
+    private static void await(CountDownLatch latch) {
         try {
             latch.await();
         } catch (InterruptedException e) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.HalfDoneException;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.NotNowException;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.PartialInjectionException;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Evidence;
@@ -33,25 +33,25 @@ class NemesisTest {
     private static final Duration LONG = Duration.ofSeconds(50);
     private static final Duration SHORT = Duration.ofMillis(50);
     /** A hold long enough for a second measurement, even on a busy machine. */
-    private static final Duration ROOM_FOR_TWO = Duration.ofSeconds(2);
+    private static final Duration TWO_MEASUREMENTS = Duration.ofSeconds(2);
 
     private final SimulatedCluster cluster = new SimulatedCluster(3);
     private final ScriptedFault fault = new ScriptedFault("scripted", cluster.node(1));
     private final ScriptedFault other = new ScriptedFault("other", cluster.node(2));
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
-    private final NemesisOptions impatient =
+    private final NemesisOptions shortInjectTimeout =
             new NemesisOptions(Duration.ofSeconds(2), LONG, LONG, Duration.ZERO, SHORT);
-    private final NemesisOptions hasty = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, SHORT);
+    private final NemesisOptions noHealRetries = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, SHORT);
 
     @Test
-    void injectsProvesHoldsAndHeals() {
+    void injectsVerifiesHoldsAndHeals() {
         try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(kinds(1)).containsExactly(Planned.class, Begun.class, Evidence.class, Healed.class);
-            assertThat(fault.inForce).hasValue(0);
-            assertThat(nemesis.summary().sound()).isTrue();
-            assertThat(nemesis.summary().sentence())
+            assertThat(fault.activeCount).hasValue(0);
+            assertThat(nemesis.summary().hasNoProblems()).isTrue();
+            assertThat(nemesis.summary().describe())
                     .startsWith("1 fault: 1 injected, 1 verified, 1 healed, 0 skipped; median injection latency: ")
                     .matches(".* \\d+ ms \\(max \\d+ ms\\)");
             assertThat(nemesis.summary().latencies()).containsKey("scripted");
@@ -59,7 +59,7 @@ class NemesisTest {
     }
 
     @Test
-    void aRealPartitionAndARealKillOverlap() {
+    void runsOverlappingCatalogFaults() {
         FaultCatalog standard = FaultCatalog.standard();
         // Partition first: it would be skipped if its nodes were already down.
         Duration later = Duration.ofSeconds(1);
@@ -72,11 +72,11 @@ class NemesisTest {
 
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().sound())
-                    .as(nemesis.summary().sentence())
+            assertThat(nemesis.summary().hasNoProblems())
+                    .as(nemesis.summary().describe())
                     .isTrue();
-            assertThat(nemesis.summary().proved())
-                    .as(nemesis.summary().sentence())
+            assertThat(nemesis.summary().verified())
+                    .as(nemesis.summary().describe())
                     .isEqualTo(3);
             assertThat(cluster.healthy()).isTrue();
             FaultEvent begun = events.stream()
@@ -89,135 +89,136 @@ class NemesisTest {
     }
 
     @Test
-    void redGateWhatAnInjectorThatDoesNothingDidIsNotCountedAsHappened() {
-        fault.onProve = () -> new Proof(false, "0 bytes blocked on 4 links", Map.of());
+    void doesNotCountFaultWithoutEffectAsVerified() {
+        fault.onVerify = () -> new Verification(false, "0 bytes blocked on 4 links", Map.of());
         try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().proved()).isZero();
-            assertThat(nemesis.summary().whyNone("scripted"))
+            assertThat(nemesis.summary().verified()).isZero();
+            assertThat(nemesis.summary().missedReason("scripted"))
                     .contains("no measurable effect: 0 bytes blocked on 4 links");
             assertThat(kinds(1)).containsExactly(Planned.class, Begun.class, Evidence.class, Healed.class);
-            assertThat(fault.inForce).hasValue(0);
+            assertThat(fault.activeCount).hasValue(0);
         }
     }
 
     /** A partial injection may cause all later problems, so it is listed first. */
     @Test
-    void aFaultThatBreaksOffHalfWayIsTheFirstProblemAndNamesItsBeginning() {
+    void reportsPartialInjectionFirstWithItsStartTime() {
         AtomicLong clock = new AtomicLong(5);
         fault.onInject = () -> {
             clock.set(9);
-            throw new HalfDoneException(new FaultException("the disk is full"));
+            throw new PartialInjectionException(new FaultException("the disk is full"));
         };
         other.onInject = () -> {
             throw new FaultException("no such process");
         };
-        try (Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), hasty, clock::get, events::add)) {
+        try (Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), noHealRetries, clock::get, events::add)) {
             nemesis.start(plan(planned(1, "other", SHORT), planned(2, "scripted", SHORT)));
 
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().problems())
                     .extracting(Problem::kind)
-                    .containsExactly(Problem.Kind.HALF_DONE, Problem.Kind.NOT_INJECTED);
-            assertThat(nemesis.summary().sentence())
+                    .containsExactly(Problem.Kind.PARTIALLY_INJECTED, Problem.Kind.NOT_INJECTED);
+            assertThat(nemesis.summary().describe())
                     .startsWith("scripted n1 was only partially injected: the disk is full (and 1 more problem)");
             assertThat(events)
-                    .filteredOn(event ->
-                            event.what() instanceof Problem problem && problem.kind() == Problem.Kind.HALF_DONE)
+                    .filteredOn(event -> event.what() instanceof Problem problem
+                            && problem.kind() == Problem.Kind.PARTIALLY_INJECTED)
                     .extracting(FaultEvent::time)
                     .containsExactly(5L);
         }
     }
 
     @Test
-    void aFaultThatShowsItsEffectLateIsHeldUntilItDoes() {
-        AtomicInteger asked = new AtomicInteger();
-        fault.onProve = () -> new Proof(asked.incrementAndGet() > 1, "asked " + asked, Map.of());
-        NemesisOptions patient = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, LONG);
-        try (Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), patient, System::nanoTime, events::add)) {
+    void extendsHoldUntilEffectIsVerified() {
+        AtomicInteger measurements = new AtomicInteger();
+        fault.onVerify = () -> new Verification(measurements.incrementAndGet() > 1, "asked " + measurements, Map.of());
+        NemesisOptions longTimeouts = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, LONG);
+        try (Nemesis nemesis =
+                new Nemesis(catalog(), cluster.controls(), longTimeouts, System::nanoTime, events::add)) {
             nemesis.start(plan(planned(1, "scripted", Duration.ZERO)));
 
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().sound()).isTrue();
+            assertThat(nemesis.summary().hasNoProblems()).isTrue();
         }
     }
 
     @Test
-    void aFaultThatOthersHideIsHeldUntilTheyEnd() {
+    void extendsHoldWhileFaultIsMasked() {
         // Given a fault that another fault masks for longer than the verification grace period
-        ScriptedFault hiding = new ScriptedFault("hiding", Impact.down(List.of(cluster.node(1))));
-        hiding.onCreate = () -> awaited(() -> fault.inForce.get() > 0);
-        fault.onProve = () -> {
-            awaited(() -> hiding.inForce.get() > 0 || hiding.closings.get() > 0);
-            return new Proof(hiding.closings.get() > 0, "looked", Map.of());
+        ScriptedFault masking = new ScriptedFault("hiding", Impact.down(List.of(cluster.node(1))));
+        masking.onCreate = () -> awaitCondition(() -> fault.activeCount.get() > 0);
+        fault.onVerify = () -> {
+            awaitCondition(() -> masking.activeCount.get() > 0 || masking.healAttempts.get() > 0);
+            return new Verification(masking.healAttempts.get() > 0, "looked", Map.of());
         };
         Plan plan = plan(planned(1, "scripted", SHORT), planned(2, "hiding", Duration.ofSeconds(1)));
         // When
-        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), hiding.family())))) {
+        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), masking.family())))) {
             nemesis.start(plan);
             assertThat(nemesis.await(LONG)).isTrue();
             // Then
             assertThat(nemesis.summary().problems()).isEmpty();
-            assertThat(nemesis.summary().proved()).isEqualTo(2);
+            assertThat(nemesis.summary().verified()).isEqualTo(2);
         }
     }
 
     @Test
-    void aMeasurementThatGaveNoAnswerIsRepeated() {
-        AtomicInteger asked = new AtomicInteger();
-        fault.onProve = () -> {
-            if (asked.incrementAndGet() == 2) {
+    void retriesFailedMeasurement() {
+        AtomicInteger measurements = new AtomicInteger();
+        fault.onVerify = () -> {
+            if (measurements.incrementAndGet() == 2) {
                 throw new FaultException("another fault is busy with n1");
             }
-            return new Proof(true, "seen", Map.of());
+            return new Verification(true, "seen", Map.of());
         };
-        NemesisOptions once = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, Duration.ZERO);
-        try (Nemesis nemesis = nemesis(catalog(), once)) {
-            nemesis.start(plan(planned(1, "scripted", ROOM_FOR_TWO)));
+        NemesisOptions noGracePeriod = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, Duration.ZERO);
+        try (Nemesis nemesis = nemesis(catalog(), noGracePeriod)) {
+            nemesis.start(plan(planned(1, "scripted", TWO_MEASUREMENTS)));
 
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().sound()).isTrue();
-            assertThat(asked).hasValue(3);
+            assertThat(nemesis.summary().hasNoProblems()).isTrue();
+            assertThat(measurements).hasValue(3);
         }
     }
 
     @Test
-    void aMeasurementThatNeverGivesAnAnswerProvesNothing() {
-        AtomicInteger asked = new AtomicInteger();
-        fault.onProve = () -> {
-            throw new FaultException("no response to attempt " + asked.incrementAndGet());
+    void isNotVerifiedWhenAllMeasurementsFail() {
+        AtomicInteger measurements = new AtomicInteger();
+        fault.onVerify = () -> {
+            throw new FaultException("no response to attempt " + measurements.incrementAndGet());
         };
-        NemesisOptions once = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, Duration.ZERO);
-        try (Nemesis nemesis = nemesis(catalog(), once)) {
+        NemesisOptions noGracePeriod = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, Duration.ZERO);
+        try (Nemesis nemesis = nemesis(catalog(), noGracePeriod)) {
             nemesis.start(plan(planned(1, "scripted", Duration.ZERO)));
 
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().proved()).isZero();
-            assertThat(nemesis.summary().whyNone("scripted"))
+            assertThat(nemesis.summary().verified()).isZero();
+            assertThat(nemesis.summary().missedReason("scripted"))
                     .contains("no measurable effect: no response to attempt 3");
         }
     }
 
     @Test
-    void aFaultThatEndedByItselfIsReported() {
-        AtomicInteger asked = new AtomicInteger();
-        fault.onProve = () -> new Proof(asked.incrementAndGet() == 1, "n1 is running", Map.of());
-        try (Nemesis nemesis = started(plan(planned(1, "scripted", ROOM_FOR_TWO)))) {
+    void reportsFaultThatEndedEarly() {
+        AtomicInteger measurements = new AtomicInteger();
+        fault.onVerify = () -> new Verification(measurements.incrementAndGet() == 1, "n1 is running", Map.of());
+        try (Nemesis nemesis = started(plan(planned(1, "scripted", TWO_MEASUREMENTS)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().problems())
-                    .extracting(Problem::sentence)
+                    .extracting(Problem::message)
                     .containsExactly("scripted n1 ended before it was healed: n1 is running");
         }
     }
 
     @Test
-    void aFaultThatCannotBeInjectedIsReported() {
+    void reportsFailedInjection() {
         fault.onInject = () -> {
             throw new FaultException("nft: permission denied");
         };
@@ -231,33 +232,33 @@ class NemesisTest {
     }
 
     @Test
-    void anInjectionThatHangsIsGivenUpAndHealedShouldItStillHappen() {
+    void healsInjectionThatCompletesAfterTimeout() {
         CountDownLatch release = new CountDownLatch(1);
-        fault.onInject = () -> awaitWhateverInterrupts(release);
-        try (Nemesis nemesis = nemesis(catalog(), impatient)) {
+        fault.onInject = () -> awaitUninterruptibly(release);
+        try (Nemesis nemesis = nemesis(catalog(), shortInjectTimeout)) {
             nemesis.start(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)));
-            awaited(() -> kinds(1).contains(Problem.class) && kinds(2).contains(Healed.class));
+            awaitCondition(() -> kinds(1).contains(Problem.class) && kinds(2).contains(Healed.class));
 
             assertThat(nemesis.summary().problems())
-                    .extracting(Problem::sentence)
+                    .extracting(Problem::message)
                     .containsExactly("scripted n1 timed out after 2000 ms");
             release.countDown();
             assertThat(nemesis.await(LONG)).isTrue();
             assertThat(kinds(1)).containsExactly(Planned.class, Problem.class, Begun.class, Healed.class);
-            assertThat(fault.inForce).hasValue(0);
-            assertThat(fault.closings).hasValue(1);
+            assertThat(fault.activeCount).hasValue(0);
+            assertThat(fault.healAttempts).hasValue(1);
         }
     }
 
     @Test
-    void anInjectionThatWaitsForSomethingItselfMayTakeLonger() {
+    void honorsExtraInjectionTimeout() {
         CountDownLatch release = new CountDownLatch(1);
         fault.waits = LONG;
-        fault.onInject = () -> awaitWhateverInterrupts(release);
-        other.onInject = () -> awaitWhateverInterrupts(release);
-        try (Nemesis nemesis = nemesis(catalog(), impatient)) {
+        fault.onInject = () -> awaitUninterruptibly(release);
+        other.onInject = () -> awaitUninterruptibly(release);
+        try (Nemesis nemesis = nemesis(catalog(), shortInjectTimeout)) {
             nemesis.start(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)));
-            awaited(() -> kinds(2).contains(Problem.class));
+            awaitCondition(() -> kinds(2).contains(Problem.class));
             release.countDown();
             assertThat(nemesis.await(LONG)).isTrue();
 
@@ -266,17 +267,17 @@ class NemesisTest {
     }
 
     @Test
-    void anInjectionThatWasGivenUpCountsUntilItHasEnded() {
+    void timedOutInjectionCountsAsActiveUntilItEnds() {
         CountDownLatch release = new CountDownLatch(1);
-        ScriptedFault wiping = new ScriptedFault("wiping", Impact.doubtful(List.of(cluster.node(1))));
-        ScriptedFault damaging = new ScriptedFault("damaging", Impact.doubtful(List.of(cluster.node(2))));
-        wiping.onInject = () -> awaitWhateverInterrupts(release);
+        ScriptedFault wiping = new ScriptedFault("wiping", Impact.dataAtRisk(List.of(cluster.node(1))));
+        ScriptedFault damaging = new ScriptedFault("damaging", Impact.dataAtRisk(List.of(cluster.node(2))));
+        wiping.onInject = () -> awaitUninterruptibly(release);
         FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()));
-        try (Nemesis nemesis = nemesis(destructive, impatient)) {
+        try (Nemesis nemesis = nemesis(destructive, shortInjectTimeout)) {
             nemesis.start(plan(
                     planned(1, "wiping", SHORT),
                     new PlannedFault(2, Duration.ofSeconds(3), SHORT, "damaging", "any", 1, Map.of())));
-            awaited(() -> kinds(2).size() > 1);
+            awaitCondition(() -> kinds(2).size() > 1);
 
             assertThat(kinds(1)).containsExactly(Planned.class, Problem.class);
             assertThat(last(2).what())
@@ -288,37 +289,37 @@ class NemesisTest {
     }
 
     @Test
-    void stopWaitsForAnInjectionThatWasGivenUpAndOnlySoLong() {
+    void stopTimesOutWhenInjectionHangs() {
         CountDownLatch release = new CountDownLatch(1);
-        fault.onInject = () -> awaitWhateverInterrupts(release);
+        fault.onInject = () -> awaitUninterruptibly(release);
         Duration second = Duration.ofSeconds(1);
         Nemesis nemesis =
                 nemesis(catalog(), new NemesisOptions(second, SHORT, Duration.ZERO, Duration.ZERO, Duration.ZERO));
         nemesis.start(plan(planned(1, "scripted", SHORT)));
-        awaited(() -> kinds(1).contains(Problem.class));
+        awaitCondition(() -> kinds(1).contains(Problem.class));
 
         nemesis.stop();
 
         assertThat(nemesis.summary().problems())
-                .extracting(Problem::sentence)
+                .extracting(Problem::message)
                 .containsExactly("scripted n1 timed out after 1000 ms", "nemesis fault 1 did not stop within 1 s");
         release.countDown();
         assertThat(nemesis.await(LONG)).isTrue();
     }
 
     @Test
-    void healingIsTriedAgain() {
+    void retriesHealing() {
         fault.onClose = () -> {
-            if (fault.closings.get() < 3) {
+            if (fault.healAttempts.get() < 3) {
                 throw new FaultException("not yet");
             }
         };
-        NemesisOptions patient = new NemesisOptions(LONG, LONG, LONG, LONG, SHORT);
-        try (Nemesis nemesis = nemesis(catalog(), patient)) {
+        NemesisOptions longTimeouts = new NemesisOptions(LONG, LONG, LONG, LONG, SHORT);
+        try (Nemesis nemesis = nemesis(catalog(), longTimeouts)) {
             nemesis.start(plan(planned(1, "scripted", SHORT)));
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().sound()).isTrue();
+            assertThat(nemesis.summary().hasNoProblems()).isTrue();
             assertThat(last(1).what())
                     .isInstanceOfSatisfying(
                             Healed.class,
@@ -327,14 +328,14 @@ class NemesisTest {
     }
 
     @Test
-    void aFaultThatCannotBeHealedIsReported() {
+    void reportsFailedHealing() {
         fault.onClose = () -> {
             throw new IllegalStateException("gone");
         };
         try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(nemesis.summary().sound()).isFalse();
+            assertThat(nemesis.summary().hasNoProblems()).isFalse();
             assertThat(nemesis.summary().problems()).extracting(Problem::kind).containsExactly(Problem.Kind.NOT_HEALED);
             assertThat(last(1).what())
                     .isEqualTo(
@@ -346,15 +347,16 @@ class NemesisTest {
     }
 
     @Test
-    void whatIsGoneWithItsClusterIsNotHealedAgainAndAgain() {
+    void doesNotRetryHealingWhenClusterIsLost() {
         AtomicInteger attempts = new AtomicInteger();
         fault.onClose = () -> {
             attempts.incrementAndGet();
             cluster.lose("the engine was restarted");
             throw new FaultException("no such container");
         };
-        NemesisOptions patient = new NemesisOptions(LONG, LONG, LONG, LONG, SHORT);
-        try (Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), patient, System::nanoTime, events::add)) {
+        NemesisOptions longTimeouts = new NemesisOptions(LONG, LONG, LONG, LONG, SHORT);
+        try (Nemesis nemesis =
+                new Nemesis(catalog(), cluster.controls(), longTimeouts, System::nanoTime, events::add)) {
             nemesis.start(plan(planned(1, "scripted", SHORT)));
 
             assertThat(nemesis.await(LONG)).isTrue();
@@ -367,17 +369,17 @@ class NemesisTest {
     }
 
     @Test
-    void aHealingThatHangsKeepsNoOtherFromHealing() {
+    void healsOtherFaultsWhenOneHealingHangs() {
         CountDownLatch never = new CountDownLatch(1);
-        fault.onClose = () -> awaitWhateverInterrupts(never);
+        fault.onClose = () -> awaitUninterruptibly(never);
         Nemesis nemesis =
                 nemesis(catalog(), new NemesisOptions(LONG, LONG, Duration.ofSeconds(2), Duration.ZERO, SHORT));
         nemesis.start(plan(planned(1, "scripted", LONG), planned(2, "other", LONG)));
-        awaited(() -> fault.inForce.get() == 1 && other.inForce.get() == 1);
+        awaitCondition(() -> fault.activeCount.get() == 1 && other.activeCount.get() == 1);
 
         nemesis.stop();
 
-        assertThat(other.inForce).hasValue(0);
+        assertThat(other.activeCount).hasValue(0);
         assertThat(nemesis.summary().problems()).extracting(Problem::kind).contains(Problem.Kind.NOT_HEALED);
         never.countDown();
     }
@@ -386,37 +388,37 @@ class NemesisTest {
     void stopHealsEverythingAndSkipsTheRest() {
         Nemesis nemesis = started(
                 plan(planned(1, "scripted", LONG), new PlannedFault(2, LONG, SHORT, "other", "any", 1, Map.of())));
-        awaited(() -> kinds(1).contains(Evidence.class));
+        awaitCondition(() -> kinds(1).contains(Evidence.class));
 
         nemesis.stop();
         nemesis.stop();
         nemesis.close();
 
-        assertThat(fault.inForce).hasValue(0);
-        assertThat(fault.closings).hasValue(1);
+        assertThat(fault.activeCount).hasValue(0);
+        assertThat(fault.healAttempts).hasValue(1);
         assertThat(kinds(2)).containsExactly(Planned.class, Skipped.class);
-        assertThat(nemesis.summary().sound()).isTrue();
+        assertThat(nemesis.summary().hasNoProblems()).isTrue();
     }
 
     @Test
-    void aFaultCutShortBeforeItsProofDidNotHappen() {
-        fault.onProve = () -> new Proof(false, "nothing yet", Map.of());
-        NemesisOptions patient = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, LONG);
-        Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), patient, System::nanoTime, events::add);
+    void faultStoppedBeforeVerificationIsUnverified() {
+        fault.onVerify = () -> new Verification(false, "nothing yet", Map.of());
+        NemesisOptions longTimeouts = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, LONG);
+        Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), longTimeouts, System::nanoTime, events::add);
         nemesis.start(plan(planned(1, "scripted", LONG)));
-        awaited(() -> kinds(1).contains(Begun.class));
+        awaitCondition(() -> kinds(1).contains(Begun.class));
 
         nemesis.stop();
 
-        assertThat(nemesis.summary().sound()).isTrue();
-        assertThat(nemesis.summary().unproved()).isEqualTo(1);
-        assertThat(nemesis.summary().sentence()).contains("1 without a measurable effect");
-        assertThat(fault.inForce).hasValue(0);
+        assertThat(nemesis.summary().hasNoProblems()).isTrue();
+        assertThat(nemesis.summary().unverified()).isEqualTo(1);
+        assertThat(nemesis.summary().describe()).contains("1 without a measurable effect");
+        assertThat(fault.activeCount).hasValue(0);
     }
 
     @Test
-    void everythingIsHealedWhenAThreadOfTheNemesisDies() {
-        Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), hasty, System::nanoTime, event -> {
+    void healsAllFaultsWhenNemesisThreadDies() {
+        Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), noHealRetries, System::nanoTime, event -> {
             events.add(event);
             if (event.planned().id() == 2 && event.what() instanceof Begun) {
                 throw new StackOverflowError("scripted");
@@ -428,93 +430,93 @@ class NemesisTest {
 
         assertThat(nemesis.await(LONG)).isTrue();
 
-        assertThat(fault.inForce).hasValue(0);
-        assertThat(other.inForce).hasValue(0);
+        assertThat(fault.activeCount).hasValue(0);
+        assertThat(other.activeCount).hasValue(0);
         assertThat(nemesis.summary().problems())
-                .extracting(Problem::sentence)
-                .anySatisfy(sentence ->
-                        assertThat(sentence).isEqualTo("nemesis fault 2 died: java.lang.StackOverflowError: scripted"));
+                .extracting(Problem::message)
+                .anySatisfy(message ->
+                        assertThat(message).isEqualTo("nemesis fault 2 died: java.lang.StackOverflowError: scripted"));
     }
 
     @Test
-    void aFaultWhoseThreadIsInterruptedIsHealed() {
+    void healsFaultWhenItsThreadIsInterrupted() {
         Nemesis nemesis = started(plan(planned(1, "scripted", LONG)));
-        awaited(() -> kinds(1).contains(Evidence.class));
+        awaitCondition(() -> kinds(1).contains(Evidence.class));
 
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals("nemesis fault 1"))
                 .forEach(Thread::interrupt);
 
         assertThat(nemesis.await(LONG)).isTrue();
-        assertThat(fault.inForce).hasValue(0);
+        assertThat(fault.activeCount).hasValue(0);
     }
 
     @Test
-    void aListenerThatThrowsStopsNoHealing() {
-        Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), hasty, System::nanoTime, event -> {
+    void healsFaultWhenListenerThrows() {
+        Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), noHealRetries, System::nanoTime, event -> {
             throw new IllegalStateException("disk full");
         });
         nemesis.start(plan(planned(1, "scripted", SHORT)));
 
         assertThat(nemesis.await(LONG)).isTrue();
 
-        assertThat(fault.inForce).hasValue(0);
-        assertThat(fault.closings).hasValue(1);
-        assertThat(nemesis.summary().sound()).isFalse();
+        assertThat(fault.activeCount).hasValue(0);
+        assertThat(fault.healAttempts).hasValue(1);
+        assertThat(nemesis.summary().hasNoProblems()).isFalse();
     }
 
     @Test
-    void leavesOutWhatWouldTakeTheQuorum() {
+    void skipsFaultThatWouldBreakQuorum() {
         Map<String, String> keep = Map.of(PlannedFault.KEEP_QUORUM.name(), "true");
         Plan plan = new Plan(List.of(
                 new PlannedFault(1, Duration.ZERO, LONG, "kill", "one", 1, keep),
                 new PlannedFault(2, Duration.ofSeconds(1), LONG, "kill", "majority", 2, keep)));
         Nemesis nemesis = nemesis(FaultCatalog.standard());
         nemesis.start(plan);
-        awaited(() -> kinds(2).contains(Skipped.class));
+        awaitCondition(() -> kinds(2).contains(Skipped.class));
 
         nemesis.stop();
 
         assertThat(nemesis.summary().skipped()).isEqualTo(1);
-        assertThat(nemesis.summary().sound()).isTrue();
+        assertThat(nemesis.summary().hasNoProblems()).isTrue();
         assertThat(cluster.healthy()).isTrue();
     }
 
     @Test
-    void leavesOutWhatCouldShowNoEffect() {
+    void skipsMaskedFault() {
         Plan plan = new Plan(List.of(
                 new PlannedFault(1, Duration.ZERO, LONG, "kill", "all", 1, Map.of()),
                 new PlannedFault(2, Duration.ofSeconds(1), LONG, "pause", "one", 2, Map.of())));
         Nemesis nemesis = nemesis(FaultCatalog.standard());
         nemesis.start(plan);
-        awaited(() -> kinds(2).contains(Skipped.class));
+        awaitCondition(() -> kinds(2).contains(Skipped.class));
 
         nemesis.stop();
 
         assertThat(last(2).what())
                 .isEqualTo(new Skipped(
                         "other faults already stop its targets or cut its links, which would mask its effect"));
-        assertThat(nemesis.summary().sound()).isTrue();
+        assertThat(nemesis.summary().hasNoProblems()).isTrue();
     }
 
     @Test
-    void whatCannotBeDoneNowIsLeftOutWithItsReason() {
+    void skipsFaultWithReasonWhenPreconditionFails() {
         fault.onInject = () -> {
-            throw new NotNowException("there is no snapshot yet");
+            throw new FaultSkippedException("there is no snapshot yet");
         };
         try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(kinds(1)).containsExactly(Planned.class, Skipped.class);
-            assertThat(nemesis.summary().sound()).isTrue();
-            assertThat(nemesis.summary().leftOutInWords()).containsExactly("scripted n1: there is no snapshot yet");
-            assertThat(nemesis.summary().whyNone("scripted")).contains("there is no snapshot yet");
-            assertThat(nemesis.summary().whyNone("other")).isEmpty();
+            assertThat(nemesis.summary().hasNoProblems()).isTrue();
+            assertThat(nemesis.summary().describeSkipped()).containsExactly("scripted n1: there is no snapshot yet");
+            assertThat(nemesis.summary().missedReason("scripted")).contains("there is no snapshot yet");
+            assertThat(nemesis.summary().missedReason("other")).isEmpty();
         }
     }
 
     @Test
-    void refusesAPlanItCannotCarryOutBeforeAnythingIsDone() {
+    void rejectsInvalidPlanBeforeInjecting() {
         Nemesis nemesis = nemesis(catalog());
 
         assertThatThrownBy(() -> nemesis.start(plan(planned(1, "earthquake", SHORT))))
@@ -529,7 +531,7 @@ class NemesisTest {
     }
 
     private Nemesis nemesis(FaultCatalog catalog) {
-        return nemesis(catalog, hasty);
+        return nemesis(catalog, noHealRetries);
     }
 
     private Nemesis nemesis(FaultCatalog catalog, NemesisOptions options) {
@@ -564,7 +566,7 @@ class NemesisTest {
         return new Plan(List.of(faults));
     }
 
-    private static void awaited(BooleanSupplier condition) {
+    private static void awaitCondition(BooleanSupplier condition) {
         long deadline = System.nanoTime() + LONG.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("deadline").isLessThan(deadline);
@@ -572,7 +574,7 @@ class NemesisTest {
         }
     }
 
-    private static void awaitWhateverInterrupts(CountDownLatch latch) {
+    private static void awaitUninterruptibly(CountDownLatch latch) {
         while (true) {
             try {
                 latch.await();

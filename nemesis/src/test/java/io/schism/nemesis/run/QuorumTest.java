@@ -3,7 +3,7 @@ package io.schism.nemesis.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.run.FaultsInForce.Room;
+import io.schism.nemesis.run.ActiveFaults.Admission;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
 import java.util.HashSet;
@@ -29,48 +29,48 @@ class QuorumTest {
         "'3', '1-3 1-4 2-4 2-5 3-5', true",
         "'', '1-2 1-3 1-4 1-5 2-3 2-4 2-5 3-4 3-5 4-5', false",
     })
-    void aQuorumIsANodeThatTalksToAMajority(String down, String cut, boolean left) {
-        assertThat(Quorum.left(FIVE, nodes(down), links(cut))).isEqualTo(left);
+    void quorumExistsWhenANodeReachesAMajority(String down, String cut, boolean expected) {
+        assertThat(Quorum.exists(FIVE, nodes(down), links(cut))).isEqualTo(expected);
     }
 
     @Test
-    void aLinkCutOneWayIsNoConversation() {
+    void oneWayCutDisconnectsNodes() {
         List<Node> two = FIVE.subList(0, 2);
 
-        assertThat(Quorum.left(two, Set.of(), Set.of(new Link(two.get(0), two.get(1)))))
+        assertThat(Quorum.exists(two, Set.of(), Set.of(new Link(two.get(0), two.get(1)))))
                 .isFalse();
     }
 
     @Test
-    void faultsTogetherMustLeaveAQuorumWhereThePlanAsksForIt() {
-        FaultsInForce inForce = new FaultsInForce();
-        assertThat(inForce.enter(1, Impact.down(FIVE.subList(0, 2)), FIVE, true))
-                .isEqualTo(Room.FREE);
+    void rejectsCombinedFaultsThatBreakQuorumWhenKeepQuorumIsSet() {
+        ActiveFaults activeFaults = new ActiveFaults();
+        assertThat(activeFaults.tryAdd(1, Impact.down(FIVE.subList(0, 2)), FIVE, true))
+                .isEqualTo(Admission.ADMITTED);
 
-        assertThat(inForce.enter(2, Impact.down(FIVE.subList(2, 3)), FIVE, true))
-                .isEqualTo(Room.NO_QUORUM);
-        assertThat(inForce.enter(2, Impact.down(FIVE.subList(1, 2)), FIVE, true))
-                .isEqualTo(Room.MASKED);
-        assertThat(inForce.enter(2, Impact.down(FIVE.subList(2, 3)), FIVE, false))
-                .isEqualTo(Room.FREE);
-        inForce.leave(1);
-        assertThat(inForce.enter(3, Impact.down(FIVE.subList(0, 1)), FIVE, true))
-                .isEqualTo(Room.FREE);
+        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(2, 3)), FIVE, true))
+                .isEqualTo(Admission.NO_QUORUM);
+        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(1, 2)), FIVE, true))
+                .isEqualTo(Admission.MASKED);
+        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(2, 3)), FIVE, false))
+                .isEqualTo(Admission.ADMITTED);
+        activeFaults.remove(1);
+        assertThat(activeFaults.tryAdd(3, Impact.down(FIVE.subList(0, 1)), FIVE, true))
+                .isEqualTo(Admission.ADMITTED);
     }
 
     @Test
-    void dataIsInDoubtOnAMinorityAtMostAndOnNoNodeTwice() {
-        FaultsInForce inForce = new FaultsInForce();
-        assertThat(inForce.enter(1, doubt(0), FIVE, false)).isEqualTo(Room.FREE);
+    void limitsDataAtRiskToAMinorityOfDistinctNodes() {
+        ActiveFaults activeFaults = new ActiveFaults();
+        assertThat(activeFaults.tryAdd(1, dataAtRisk(0), FIVE, false)).isEqualTo(Admission.ADMITTED);
 
-        assertThat(inForce.enter(2, doubt(0), FIVE, false)).isEqualTo(Room.NO_DATA);
-        assertThat(inForce.enter(2, doubt(1), FIVE, false)).isEqualTo(Room.FREE);
-        assertThat(inForce.enter(3, doubt(2), FIVE, false)).isEqualTo(Room.NO_DATA);
-        inForce.leave(1);
-        assertThat(inForce.enter(3, doubt(2), FIVE, false)).isEqualTo(Room.FREE);
+        assertThat(activeFaults.tryAdd(2, dataAtRisk(0), FIVE, false)).isEqualTo(Admission.DATA_AT_RISK);
+        assertThat(activeFaults.tryAdd(2, dataAtRisk(1), FIVE, false)).isEqualTo(Admission.ADMITTED);
+        assertThat(activeFaults.tryAdd(3, dataAtRisk(2), FIVE, false)).isEqualTo(Admission.DATA_AT_RISK);
+        activeFaults.remove(1);
+        assertThat(activeFaults.tryAdd(3, dataAtRisk(2), FIVE, false)).isEqualTo(Admission.ADMITTED);
     }
 
-    private static Impact doubt(int node) {
+    private static Impact dataAtRisk(int node) {
         return new Impact(FIVE.subList(node, node + 1), Set.of(), Set.of(), Set.of(FIVE.get(node)));
     }
 

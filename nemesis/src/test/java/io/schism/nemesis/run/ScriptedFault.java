@@ -1,9 +1,9 @@
 package io.schism.nemesis.run;
 
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Proof;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.target.Node;
@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 
 /** A fault whose steps are scripted by the test. Counts its active injections and healing attempts. */
 final class ScriptedFault implements Fault {
-    final AtomicInteger inForce = new AtomicInteger();
-    final AtomicInteger closings = new AtomicInteger();
+    final AtomicInteger activeCount = new AtomicInteger();
+    final AtomicInteger healAttempts = new AtomicInteger();
     Runnable onCreate = () -> {};
     Runnable onInject = () -> {};
-    Supplier<Proof> onProve = () -> new Proof(true, "seen", Map.of());
+    Supplier<Verification> onVerify = () -> new Verification(true, "seen", Map.of());
     Runnable onClose = () -> {};
     Duration waits = Duration.ZERO;
     private final String family;
@@ -55,25 +55,25 @@ final class ScriptedFault implements Fault {
     }
 
     @Override
-    public Duration waits() {
+    public Duration extraTimeout() {
         return waits;
     }
 
     @Override
-    public Healing inject() {
+    public ActiveFault inject() {
         onInject.run();
-        inForce.incrementAndGet();
-        return new Healing() {
+        activeCount.incrementAndGet();
+        return new ActiveFault() {
             @Override
-            public Proof prove() {
-                return onProve.get();
+            public Verification verify() {
+                return onVerify.get();
             }
 
             @Override
             public void close() {
-                closings.incrementAndGet();
+                healAttempts.incrementAndGet();
                 onClose.run();
-                inForce.decrementAndGet();
+                activeCount.decrementAndGet();
             }
         };
     }

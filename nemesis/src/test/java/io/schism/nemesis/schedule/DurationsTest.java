@@ -27,7 +27,7 @@ class DurationsTest {
         "2h, PT2H",
         "0s, PT0S",
     })
-    void readsWhatPeopleWrite(String text, Duration duration) {
+    void parsesValidDurations(String text, Duration duration) {
         assertThat(Durations.parse(text)).contains(duration);
     }
 
@@ -53,16 +53,16 @@ class DurationsTest {
                 "99999999999h",
                 "-999999999999s"
             })
-    void refusesEverythingElse(String text) {
+    void rejectsMalformedDurations(String text) {
         assertThat(Durations.parse(text)).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"1.5ms, 1500us", "1m30s, 90s", "1.5s, 1500ms", "7ns, 7ns", "-300ms, -300ms", "0ms, 0s"})
-    void writesWhatItReadsAgain(String text, String written) {
+    void formatRoundTrips(String text, String formatted) {
         Duration duration = Durations.parse(text).orElseThrow();
 
-        assertThat(Durations.written(duration)).isEqualTo(written);
-        assertThat(Durations.parse(written)).contains(duration);
+        assertThat(Durations.format(duration)).isEqualTo(formatted);
+        assertThat(Durations.parse(formatted)).contains(duration);
     }
 }

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 
 class ParameterTest {
     private static final Parameter<Double> SHARE =
-            Parameter.number("probability", "0.2", "how many").in("0 to 1", share -> share >= 0 && share <= 1);
+            Parameter.number("probability", "0.2", "how many").restrict("0 to 1", share -> share >= 0 && share <= 1);
     private static final Parameter<Duration> DELAY = Parameter.duration("delay", "50ms", "how late");
     private static final Parameter<Integer> BITS = Parameter.count("bits", "3", "how many");
     private static final Parameter<Target> TARGET =
-            Parameter.choice("target", "one", "whom", List.of(Target.ONE, Target.LEADER), Target::word);
+            Parameter.choice("target", "one", "whom", List.of(Target.ONE, Target.LEADER), Target::id);
 
     @Test
-    void readsWhatAPlanSetsAndElseTheDefault() {
+    void returnsPlanValueOrDefault() {
         PlannedFault fault = fault(Map.of("probability", "0.5", "target", "leader"));
 
         assertThat(fault.get(SHARE)).isEqualTo(0.5);
@@ -27,18 +27,18 @@ class ParameterTest {
     }
 
     @Test
-    void saysWhichValuesThereAre() {
-        refuses(SHARE, "much", "probability (much) must be a number, 0 to 1");
-        refuses(SHARE, "1.5", "probability (1.5) must be a number, 0 to 1");
-        refuses(SHARE, "NaN", "probability (NaN) must be a number, 0 to 1");
-        refuses(DELAY, "50", "delay (50) must be a duration such as 500ms");
-        refuses(DELAY, "-50ms", "delay (-50ms) must be a duration such as 500ms");
-        refuses(BITS, "0", "bits (0) must be a whole number, 1 or more");
-        refuses(BITS, "2.5", "bits (2.5) must be a whole number, 1 or more");
-        refuses(TARGET, "all", "target (all) must be one of one, leader");
+    void errorDescribesValidValues() {
+        assertRejected(SHARE, "much", "probability (much) must be a number, 0 to 1");
+        assertRejected(SHARE, "1.5", "probability (1.5) must be a number, 0 to 1");
+        assertRejected(SHARE, "NaN", "probability (NaN) must be a number, 0 to 1");
+        assertRejected(DELAY, "50", "delay (50) must be a duration such as 500ms");
+        assertRejected(DELAY, "-50ms", "delay (-50ms) must be a duration such as 500ms");
+        assertRejected(BITS, "0", "bits (0) must be a whole number, 1 or more");
+        assertRejected(BITS, "2.5", "bits (2.5) must be a whole number, 1 or more");
+        assertRejected(TARGET, "all", "target (all) must be one of one, leader");
     }
 
-    private static void refuses(Parameter<?> parameter, String value, String message) {
+    private static void assertRejected(Parameter<?> parameter, String value, String message) {
         assertThat(parameter.accepts(value)).isFalse();
         assertThatThrownBy(() -> fault(Map.of(parameter.name(), value)).get(parameter))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -31,7 +31,7 @@ class PlanTest {
     }
 
     @Test
-    void passesOverLinesThatAreNotPlannedAndTakesTimesWrittenByHand() {
+    void ignoresOtherEventsAndParsesDurationStrings() {
         Map<String, Object> begun = Map.of("id", 1, "event", "begun", "time", 5);
         Map<String, Object> planned = line();
         planned.put("at", "3s");
@@ -59,7 +59,7 @@ class PlanTest {
                 "fault; ; plan line 1: \"fault\", which is missing, must be text",
                 "event; ; plan line 1: \"event\", which is missing, must be text",
             })
-    void saysWhatIsWrongWithALine(String key, String value, String message) {
+    void rejectsInvalidLine(String key, String value, String message) {
         Map<String, Object> line = line();
         if (value == null) {
             line.remove(key);
@@ -73,7 +73,7 @@ class PlanTest {
     }
 
     @Test
-    void refusesTwoFaultsWithOneNumber() {
+    void rejectsDuplicateIds() {
         assertThatThrownBy(() -> Plan.fromMaps(List.of(line(), line())))
                 .hasMessage("two planned faults have the id 1; ids must be unique");
     }

@@ -12,28 +12,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ScheduleTest {
-    private static final ScheduleOptions NIGHTLY = ScheduleOptions.of(Profile.NIGHTLY, Duration.ofSeconds(30));
-    private static final Repertoire THREE = new Repertoire(
+    private static final ScheduleOptions MEDIUM = ScheduleOptions.of(Intensity.MEDIUM, Duration.ofSeconds(30));
+    private static final AvailableFaults THREE = new AvailableFaults(
             List.of(
                     family("partition", "halves", "leader", "one"),
                     family("kill", "one", "leader"),
-                    new Repertoire.Family(
+                    new AvailableFaults.Family(
                             "clock",
-                            List.of(new Repertoire.Variant("bump", true, false, List.of(Target.ONE, Target.LEADER))))),
+                            List.of(new AvailableFaults.Variant(
+                                    "bump", true, false, List.of(Target.ONE, Target.LEADER))))),
             List.of());
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -7, Long.MAX_VALUE})
     void equalSeedsGiveEqualPlans(long seed) {
-        Plan plan = Schedule.plan(THREE, NIGHTLY, seed);
+        Plan plan = Schedule.plan(THREE, MEDIUM, seed);
 
         assertThat(plan.faults()).isNotEmpty();
-        assertThat(Schedule.plan(THREE, NIGHTLY, seed)).isEqualTo(plan);
+        assertThat(Schedule.plan(THREE, MEDIUM, seed)).isEqualTo(plan);
     }
 
     @Test
-    void aSeedKeepsItsPlanFromOneVersionToTheNext() {
-        Plan plan = Schedule.plan(THREE, NIGHTLY, 42);
+    void planForSeedIsStableAcrossVersions() {
+        Plan plan = Schedule.plan(THREE, MEDIUM, 42);
 
         assertThat(plan.faults().stream().map(PlannedFault::label).toList())
                 .containsExactly("clock:bump", "partition@one", "kill@one", "partition@leader");
@@ -42,14 +43,14 @@ class ScheduleTest {
 
     @Test
     void otherSeedsGiveOtherPlans() {
-        assertThat(Schedule.plan(THREE, NIGHTLY, 1)).isNotEqualTo(Schedule.plan(THREE, NIGHTLY, 2));
+        assertThat(Schedule.plan(THREE, MEDIUM, 1)).isNotEqualTo(Schedule.plan(THREE, MEDIUM, 2));
     }
 
     @ParameterizedTest
-    @EnumSource(Profile.class)
-    void everyFamilyComesAndNothingLeavesTheRun(Profile profile) {
+    @EnumSource(Intensity.class)
+    void includesEveryFamilyAndStaysWithinRun(Intensity intensity) {
         for (long seed = 0; seed < 200; seed++) {
-            ScheduleOptions options = ScheduleOptions.of(profile, Duration.ofSeconds(60));
+            ScheduleOptions options = ScheduleOptions.of(intensity, Duration.ofSeconds(60));
 
             Plan plan = Schedule.plan(THREE, options, seed);
 
@@ -64,19 +65,19 @@ class ScheduleTest {
     }
 
     @Test
-    void everySecondFaultOfAFamilyDeposesTheLeader() {
-        Repertoire partitions = new Repertoire(
+    void everySecondFaultOfAFamilyForcesElection() {
+        AvailableFaults partitions = new AvailableFaults(
                 List.of(family("partition", "halves", "ring", "one", "bridge", "leader", "star")), List.of());
-        ScheduleOptions minute = ScheduleOptions.of(Profile.NIGHTLY, Duration.ofSeconds(60));
+        ScheduleOptions minute = ScheduleOptions.of(Intensity.MEDIUM, Duration.ofSeconds(60));
 
         for (long seed = 0; seed < 50; seed++) {
             List<PlannedFault> faults = Schedule.plan(partitions, minute, seed).faults();
 
             for (int i = 1; i < faults.size(); i++) {
-                boolean deposed = faults.get(i - 1).variant().equals("leader");
+                boolean previousTargetedLeader = faults.get(i - 1).variant().equals("leader");
                 assertThat(faults.get(i).variant().equals("leader"))
                         .as("seed " + seed + ", fault " + (i + 1))
-                        .isEqualTo(!deposed);
+                        .isEqualTo(!previousTargetedLeader);
             }
         }
     }
@@ -101,8 +102,8 @@ class ScheduleTest {
     }
 
     @Test
-    void faultsOverlapInAStorm() {
-        ScheduleOptions options = ScheduleOptions.of(Profile.STORM, Duration.ofSeconds(30));
+    void faultsOverlapAtHighIntensity() {
+        ScheduleOptions options = ScheduleOptions.of(Intensity.HIGH, Duration.ofSeconds(30));
 
         List<PlannedFault> faults = Schedule.plan(THREE, options, 9).faults();
 
@@ -113,8 +114,8 @@ class ScheduleTest {
     }
 
     @Test
-    void writesIntoThePlanWhomToHitAndToSpareTheQuorum() {
-        ScheduleOptions options = NIGHTLY.keepingQuorum();
+    void storesTargetAndKeepQuorumInPlan() {
+        ScheduleOptions options = MEDIUM.keepingQuorum();
 
         Plan plan = Schedule.plan(THREE, options, 3);
 
@@ -129,8 +130,8 @@ class ScheduleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5, 8})
-    void aShortRunHasOneFaultAtLeast(int seconds) {
-        ScheduleOptions options = ScheduleOptions.of(Profile.NIGHTLY, Duration.ofSeconds(seconds));
+    void shortRunHasAtLeastOneFault(int seconds) {
+        ScheduleOptions options = ScheduleOptions.of(Intensity.MEDIUM, Duration.ofSeconds(seconds));
 
         Plan plan = Schedule.plan(THREE, options, 5);
 
@@ -140,9 +141,9 @@ class ScheduleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 15, 20, 30})
-    void aShortRunHasRoomForEveryFamilyThatMustCome(int seconds) {
-        ScheduleOptions options =
-                ScheduleOptions.of(Profile.NIGHTLY, Duration.ofSeconds(seconds)).withRoomFor(3);
+    void shortRunFitsEveryRequestedFamily(int seconds) {
+        ScheduleOptions options = ScheduleOptions.of(Intensity.MEDIUM, Duration.ofSeconds(seconds))
+                .withRoomFor(3);
 
         for (long seed = 0; seed < 200; seed++) {
             assertThat(Schedule.plan(THREE, options, seed).faults())
@@ -150,20 +151,21 @@ class ScheduleTest {
                     .extracting(PlannedFault::fault)
                     .contains("partition", "kill", "clock");
         }
-        assertThat(NIGHTLY.withRoomFor(3)).isEqualTo(NIGHTLY);
+        assertThat(MEDIUM.withRoomFor(3)).isEqualTo(MEDIUM);
     }
 
     @Test
-    void nothingToChooseFromIsAnEmptyPlan() {
-        assertThat(Schedule.plan(new Repertoire(List.of(), List.of()), NIGHTLY, 1))
+    void planIsEmptyWhenNoFaultIsAvailable() {
+        assertThat(Schedule.plan(new AvailableFaults(List.of(), List.of()), MEDIUM, 1))
                 .isEqualTo(Plan.NONE);
     }
 
-    private static Repertoire.Family family(String name, String... variants) {
-        return new Repertoire.Family(
+    private static AvailableFaults.Family family(String name, String... variants) {
+        return new AvailableFaults.Family(
                 name,
                 List.of(variants).stream()
-                        .map(variant -> new Repertoire.Variant(variant, false, variant.equals("leader"), List.of()))
+                        .map(variant ->
+                                new AvailableFaults.Variant(variant, false, variant.equals("leader"), List.of()))
                         .toList());
     }
 }

@@ -29,15 +29,15 @@ class TargetTest {
         "MAJORITY, 7, 4",
         "ALL, 5, 5"
     })
-    void drawsSoManyNodes(Target aim, int nodes, int expected) {
-        assertThat(aim.draw(nodes(nodes), () -> Optional.of(new Node("n1")), new Random(1)))
+    void choosesExpectedNumberOfNodes(Target target, int nodes, int expected) {
+        assertThat(target.draw(nodes(nodes), () -> Optional.of(new Node("n1")), new Random(1)))
                 .hasSize(expected)
                 .isSorted()
                 .doesNotHaveDuplicates();
     }
 
     @Test
-    void hitsTheLeaderOrSparesIt() {
+    void leaderTargetsLeaderAndFollowerAvoidsIt() {
         for (int seed = 0; seed < 50; seed++) {
             Node leader = new Node("n3");
             assertThat(Target.LEADER.draw(nodes(5), () -> Optional.of(leader), new Random(seed)))
@@ -48,24 +48,24 @@ class TargetTest {
     }
 
     @Test
-    void takesAnyNodeWhileNobodyLeads() {
+    void choosesAnyNodeWhenThereIsNoLeader() {
         assertThat(Target.LEADER.draw(nodes(3), Optional::empty, new Random(1))).hasSize(1);
     }
 
     @Test
-    void drawsTheSameFromTheSameSeed() {
+    void isDeterministicForSeed() {
         assertThat(Target.RANDOM.draw(nodes(9), Optional::empty, new Random(4)))
                 .isEqualTo(Target.RANDOM.draw(nodes(9), Optional::empty, new Random(4)));
     }
 
     @Test
-    void refusesAMinorityOfTwo() {
+    void rejectsMinorityOfTwoNodeCluster() {
         assertThatThrownBy(() -> Target.MINORITY.draw(nodes(2), Optional::empty, new Random(1)))
                 .hasMessage("target (minority) needs at least 3 nodes, but the cluster has 2");
     }
 
     @Test
-    void listsTheKnownOnes() {
+    void errorListsValidTargets() {
         assertThatThrownBy(() -> Target.parse("primary"))
                 .hasMessage(
                         "target (primary) is not known; use one of one, follower, leader, minority, random, majority, all");

@@ -10,14 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Simulates one API server process per node. */
 final class SimulatedApiServers implements ApiServerControl {
     private final Map<Long, State> states = new ConcurrentHashMap<>();
-    private final boolean obeys;
+    private final boolean handlesSignals;
 
-    SimulatedApiServers(boolean obeys) {
-        this.obeys = obeys;
+    SimulatedApiServers(boolean handlesSignals) {
+        this.handlesSignals = handlesSignals;
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return Optional.empty();
     }
 
@@ -33,7 +33,7 @@ final class SimulatedApiServers implements ApiServerControl {
 
     @Override
     public void signal(long pid, Signal signal) {
-        if (obeys) {
+        if (handlesSignals) {
             states.put(
                     pid,
                     switch (signal) {

@@ -13,12 +13,12 @@ public final class SimulatedClocks implements ClockControl {
     private final Map<Node, Skewed> skews = new ConcurrentHashMap<>();
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return Optional.empty();
     }
 
     @Override
-    public Optional<String> monotonicRefusal() {
+    public Optional<String> monotonicUnsupportedReason() {
         return Optional.empty();
     }
 
@@ -45,7 +45,7 @@ public final class SimulatedClocks implements ClockControl {
     }
 
     /** Returns whether no clock is skewed. */
-    public boolean allTrue() {
+    public boolean noneSkewed() {
         return skews.isEmpty();
     }
 

@@ -71,8 +71,8 @@ public final class SimulatedCluster implements ClusterView {
     }
 
     /** Marks the whole cluster as permanently lost. */
-    public void lose(String why) {
-        lost = Optional.of(why);
+    public void lose(String reason) {
+        lost = Optional.of(reason);
     }
 
     public void lead(Node node) {
@@ -122,24 +122,24 @@ public final class SimulatedCluster implements ClusterView {
     }
 
     /** Returns the given controls plus the process and network controls. */
-    public Controls controls(Set<Control<?>> lent) {
-        Controls.Builder some = Controls.builder(this, processes, network);
-        lent.forEach(control -> lend(some, control));
-        return some.build();
+    public Controls controls(Set<Control<?>> required) {
+        Controls.Builder builder = Controls.builder(this, processes, network);
+        required.forEach(control -> addControl(builder, control));
+        return builder.build();
     }
 
-    private <P> void lend(Controls.Builder some, Control<P> control) {
-        some.add(control.port(), allControls().find(control));
+    private <P> void addControl(Controls.Builder builder, Control<P> control) {
+        builder.add(control.port(), allControls().find(control));
     }
 
     /** Returns whether all nodes, links, clocks and disks are healthy and the membership is unchanged. */
     public boolean healthy() {
         return network.clean()
-                && clocks.allTrue()
+                && clocks.noneSkewed()
                 && resources.free()
-                && disks.sound()
+                && disks.healthy()
                 && apiServers.nonePaused()
-                && operator.original()
+                && operator.hasInitialMembers()
                 && nodes.stream().allMatch(node -> runs(node) && !freezer.frozen(node));
     }
 

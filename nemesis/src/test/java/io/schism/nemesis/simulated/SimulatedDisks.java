@@ -3,7 +3,7 @@ package io.schism.nemesis.simulated;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Damage;
 import io.schism.nemesis.target.DiskControl;
-import io.schism.nemesis.target.DiskControl.Impaired;
+import io.schism.nemesis.target.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -20,37 +20,37 @@ public final class SimulatedDisks implements DiskControl {
     private final List<Object> impairments = new CopyOnWriteArrayList<>();
     private final Set<Node> damaged = ConcurrentHashMap.newKeySet();
     private final Set<Node> unused = ConcurrentHashMap.newKeySet();
-    private volatile int mostDamaged;
+    private volatile int maxDamaged;
 
     SimulatedDisks(SimulatedProcesses processes) {
         this.processes = processes;
     }
 
     @Override
-    public Optional<String> refusal(DiskImpairment impairment) {
+    public Optional<String> unsupportedReason(DiskImpairment impairment) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<String> refusal(Damage damage) {
+    public Optional<String> unsupportedReason(Damage damage) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<String> lossRefusal() {
+    public Optional<String> lossUnsupportedReason() {
         return Optional.empty();
     }
 
     @Override
-    public Impaired impair(Node node, DiskImpairment impairment) {
+    public ActiveDiskImpairment impair(Node node, DiskImpairment impairment) {
         if (impairment instanceof DiskImpairment.Full) {
             processes.kill(node);
         }
-        AtomicLong looks = new AtomicLong();
-        Impaired impaired = new Impaired() {
+        AtomicLong reads = new AtomicLong();
+        ActiveDiskImpairment impaired = new ActiveDiskImpairment() {
             @Override
             public long affected() {
-                return unused.contains(node) ? 0 : looks.incrementAndGet();
+                return unused.contains(node) ? 0 : reads.incrementAndGet();
             }
 
             @Override
@@ -63,11 +63,11 @@ public final class SimulatedDisks implements DiskControl {
     }
 
     @Override
-    public Damage.Done damage(Node node, Damage damage, long seed) {
+    public Damage.Result damage(Node node, Damage damage, long seed) {
         mustBeDead(node);
         damaged.add(node);
-        mostDamaged = Math.max(mostDamaged, damaged.size());
-        return new Damage.Done(damage.word() + " " + seed, 1);
+        maxDamaged = Math.max(maxDamaged, damaged.size());
+        return new Damage.Result(damage.id() + " " + seed, 1);
     }
 
     @Override
@@ -91,12 +91,12 @@ public final class SimulatedDisks implements DiskControl {
     }
 
     /** Returns the maximum number of nodes that were corrupted at the same time. */
-    public int mostDamaged() {
-        return mostDamaged;
+    public int maxDamaged() {
+        return maxDamaged;
     }
 
     /** Returns whether no disk is impaired and no file is corrupted. */
-    public boolean sound() {
+    public boolean healthy() {
         return impairments.isEmpty() && damaged.isEmpty();
     }
 

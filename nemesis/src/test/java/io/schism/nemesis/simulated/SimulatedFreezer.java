@@ -12,12 +12,12 @@ public final class SimulatedFreezer implements FreezeControl {
     private volatile boolean hidden;
 
     /** Sets whether to report every node as not frozen, as the kernel does for an empty or still-freezing cgroup. */
-    public void hide(boolean whether) {
-        hidden = whether;
+    public void hide(boolean enabled) {
+        hidden = enabled;
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return Optional.empty();
     }
 

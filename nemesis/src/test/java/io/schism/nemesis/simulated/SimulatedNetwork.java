@@ -3,7 +3,7 @@ package io.schism.nemesis.simulated;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ public final class SimulatedNetwork implements NetworkControl {
 
     private final List<Node> nodes;
     private final SimulatedProcesses processes;
-    private final List<Imposition> impositions = new CopyOnWriteArrayList<>();
-    private Set<String> refused = Set.of();
+    private final List<SimulatedImpairment> activeImpairments = new CopyOnWriteArrayList<>();
+    private Set<String> unsupportedKinds = Set.of();
 
     SimulatedNetwork(List<Node> nodes, SimulatedProcesses processes) {
         this.nodes = nodes;
@@ -33,55 +33,55 @@ public final class SimulatedNetwork implements NetworkControl {
 
     /** Marks the given impairment kinds as unsupported. */
     public void refuse(Set<String> kinds) {
-        refused = kinds;
+        unsupportedKinds = kinds;
     }
 
     @Override
-    public Optional<String> refusal(LinkImpairment impairment) {
-        return refused.contains(impairment.kind())
+    public Optional<String> unsupportedReason(LinkImpairment impairment) {
+        return unsupportedKinds.contains(impairment.kind())
                 ? Optional.of("this network has no " + impairment.kind() + "; use --env docker")
                 : Optional.empty();
     }
 
     @Override
-    public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
-        Imposition imposition = new Imposition(impairment, Set.copyOf(links));
-        impositions.add(imposition);
-        return imposition;
+    public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
+        SimulatedImpairment active = new SimulatedImpairment(impairment, Set.copyOf(links));
+        activeImpairments.add(active);
+        return active;
     }
 
     /** Returns whether the link currently carries traffic. */
     public boolean passes(Link link) {
-        return impositions.stream()
-                .noneMatch(imposition -> imposition.impairment() instanceof LinkImpairment.Drop
-                        && imposition.links().contains(link));
+        return activeImpairments.stream()
+                .noneMatch(active -> active.impairment() instanceof LinkImpairment.Drop
+                        && active.links().contains(link));
     }
 
     /** Returns whether no impairment is active. */
     public boolean clean() {
-        return impositions.isEmpty();
+        return activeImpairments.isEmpty();
     }
 
     private void heartbeat() {
-        List<Link> spoken = new ArrayList<>();
+        List<Link> usedLinks = new ArrayList<>();
         for (Node from : nodes) {
             if (processes.state(from) == State.RUNNING) {
-                nodes.stream().filter(to -> !to.equals(from)).forEach(to -> spoken.add(new Link(from, to)));
+                nodes.stream().filter(to -> !to.equals(from)).forEach(to -> usedLinks.add(new Link(from, to)));
             }
-            spoken.add(new Link(Node.CLIENTS, from));
+            usedLinks.add(new Link(Node.CLIENTS, from));
         }
-        for (Imposition imposition : impositions) {
-            long hit = spoken.stream().filter(imposition.links()::contains).count();
-            imposition.affectedBytes().addAndGet(hit * HEARTBEAT_BYTES);
+        for (SimulatedImpairment active : activeImpairments) {
+            long hit = usedLinks.stream().filter(active.links()::contains).count();
+            active.affectedBytes().addAndGet(hit * HEARTBEAT_BYTES);
         }
     }
 
-    private final class Imposition implements Imposed {
+    private final class SimulatedImpairment implements ActiveLinkImpairment {
         private final LinkImpairment impairment;
         private final Set<Link> links;
         private final AtomicLong affected = new AtomicLong();
 
-        Imposition(LinkImpairment impairment, Set<Link> links) {
+        SimulatedImpairment(LinkImpairment impairment, Set<Link> links) {
             this.impairment = impairment;
             this.links = links;
         }
@@ -111,7 +111,7 @@ public final class SimulatedNetwork implements NetworkControl {
 
         @Override
         public void close() {
-            impositions.remove(this);
+            activeImpairments.remove(this);
         }
     }
 }

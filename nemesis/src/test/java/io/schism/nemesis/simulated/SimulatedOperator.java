@@ -6,7 +6,7 @@ import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.nemesis.target.SnapshotControl;
-import io.schism.nemesis.target.SnapshotControl.Saved;
+import io.schism.nemesis.target.SnapshotControl.SavedSnapshot;
 import io.schism.nemesis.target.UpgradeControl;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,13 +34,13 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return Optional.empty();
     }
 
     @Override
     public synchronized List<Node> members() {
-        agreed();
+        requireQuorum();
         return List.copyOf(members);
     }
 
@@ -57,7 +57,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized void remove(Node node) {
-        agreed();
+        requireQuorum();
         if (!members.remove(node)) {
             throw new FaultException(node + " is not a member");
         }
@@ -77,7 +77,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized long readmit(Node node) {
-        agreed();
+        requireQuorum();
         long bytes = discard(node);
         members.add(node);
         return bytes;
@@ -85,7 +85,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized Node grow() {
-        agreed();
+        requireQuorum();
         Node node = new Node("n" + (members.size() + grown.size() + 1) + "x");
         grown.add(node);
         members.add(node);
@@ -93,13 +93,13 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     }
 
     @Override
-    public synchronized void dismiss(Node node) {
+    public synchronized void removeAdded(Node node) {
         members.remove(node);
         grown.remove(node);
     }
 
     @Override
-    public Optional<String> replaceRefusal() {
+    public Optional<String> replaceUnsupportedReason() {
         return Optional.empty();
     }
 
@@ -112,33 +112,33 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     }
 
     @Override
-    public Optional<String> learnerRefusal() {
+    public Optional<String> learnerUnsupportedReason() {
         return Optional.empty();
     }
 
     @Override
-    public Node growLearner() {
+    public Node addLearner() {
         return grow();
     }
 
     @Override
     public synchronized void promote(Node learner) {
-        agreed();
+        requireQuorum();
     }
 
     @Override
-    public Optional<String> refusal(Action action) {
+    public Optional<String> unsupportedReason(Action action) {
         return Optional.empty();
     }
 
     @Override
     public String perform(Action action, Node node) {
-        return "did " + action.word();
+        return "did " + action.id();
     }
 
     @Override
     public synchronized void transferLeadership(Node to) {
-        agreed();
+        requireQuorum();
         cluster.lead(to);
     }
 
@@ -153,7 +153,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     }
 
     @Override
-    public boolean backwards() {
+    public boolean isDowngrade() {
         return newer;
     }
 
@@ -162,7 +162,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
         if (changing) {
             throw new FaultException("another version change is in progress");
         }
-        agreed();
+        requireQuorum();
         changing = true;
     }
 
@@ -193,21 +193,21 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized void cancel() {
-        agreed();
+        requireQuorum();
     }
 
     /** Advances the revision on every call, to simulate client writes. */
     @Override
-    public long position() {
+    public long revision() {
         return writes.getAndAdd(10);
     }
 
     @Override
-    public Saved save() {
-        long position = position();
-        return new Saved() {
+    public SavedSnapshot save() {
+        long position = revision();
+        return new SavedSnapshot() {
             @Override
-            public long position() {
+            public long revision() {
                 return position;
             }
 
@@ -217,28 +217,28 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     }
 
     @Override
-    public Optional<String> aheadRefusal() {
+    public Optional<String> bumpUnsupportedReason() {
         return Optional.empty();
     }
 
     @Override
-    public void stage(Saved saved, Node node, long ahead) {
+    public void stage(SavedSnapshot saved, Node node, long ahead) {
         staged.add(node);
     }
 
     @Override
-    public void putBack(Saved saved, Node dead, long ahead) {
+    public void restoreFrom(SavedSnapshot saved, Node dead, long ahead) {
         if (!staged.remove(dead)) {
             throw new FaultException("no snapshot was staged on " + dead);
         }
         if (cluster.processes().state(dead) != State.DEAD) {
             throw new FaultException(dead + " must be stopped first");
         }
-        writes.set(saved.position() + ahead);
+        writes.set(saved.revision() + ahead);
     }
 
     /** Returns whether the membership equals the initial one. */
-    public synchronized boolean original() {
+    public synchronized boolean hasInitialMembers() {
         return members.stream().sorted().toList().equals(cluster.nodes());
     }
 
@@ -246,7 +246,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
         return grown.contains(node) || cluster.processes().state(node) == State.RUNNING;
     }
 
-    private void agreed() {
+    private void requireQuorum() {
         long running = members.stream().filter(this::running).count();
         if (running <= members.size() / 2) {
             throw new FaultException("no quorum: " + running + " of " + members.size() + " members are running");

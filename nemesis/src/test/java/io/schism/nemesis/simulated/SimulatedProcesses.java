@@ -24,7 +24,7 @@ public final class SimulatedProcesses implements ProcessControl {
     private volatile CountDownLatch startable = new CountDownLatch(0);
 
     SimulatedProcesses(List<Node> nodes) {
-        nodes.forEach(this::born);
+        nodes.forEach(this::spawn);
     }
 
     @Override
@@ -39,14 +39,14 @@ public final class SimulatedProcesses implements ProcessControl {
 
     @Override
     public synchronized void kill(Node node) {
-        note("kill", node);
+        recordCall("kill", node);
         states.put(node, State.DEAD);
         pids.remove(node);
     }
 
     @Override
     public synchronized void terminate(Node node) {
-        note("terminate", node);
+        recordCall("terminate", node);
         states.put(node, State.DEAD);
         pids.remove(node);
     }
@@ -63,19 +63,19 @@ public final class SimulatedProcesses implements ProcessControl {
     }
 
     private synchronized void startNow(Node node) {
-        note("start", node);
+        recordCall("start", node);
         if (failingStarts > 0) {
             failingStarts--;
             throw new FaultException("the port of " + node + " is in use");
         }
         if (state(node) == State.DEAD) {
-            born(node);
+            spawn(node);
         }
     }
 
     @Override
     public synchronized void pause(Node node) {
-        note("pause", node);
+        recordCall("pause", node);
         if (state(node) == State.DEAD) {
             throw new IllegalStateException("cannot pause dead node " + node);
         }
@@ -84,7 +84,7 @@ public final class SimulatedProcesses implements ProcessControl {
 
     @Override
     public synchronized void resume(Node node) {
-        note("resume", node);
+        recordCall("resume", node);
         if (state(node) == State.DEAD) {
             throw new IllegalStateException("cannot resume dead node " + node);
         }
@@ -106,15 +106,15 @@ public final class SimulatedProcesses implements ProcessControl {
         return List.copyOf(calls);
     }
 
-    private void born(Node node) {
+    private void spawn(Node node) {
         states.put(node, State.RUNNING);
         pids.put(node, nextPid++);
     }
 
-    private void note(String what, Node node) {
+    private void recordCall(String action, Node node) {
         if (Thread.currentThread().isInterrupted()) {
-            throw new FaultException("interrupted, so there was no " + what + " of " + node);
+            throw new FaultException("interrupted, so there was no " + action + " of " + node);
         }
-        calls.add(what + " " + node);
+        calls.add(action + " " + node);
     }
 }

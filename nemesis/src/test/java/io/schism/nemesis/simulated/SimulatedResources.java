@@ -1,9 +1,9 @@
 package io.schism.nemesis.simulated;
 
 import io.schism.nemesis.target.CpuControl;
-import io.schism.nemesis.target.CpuControl.Limited;
+import io.schism.nemesis.target.CpuControl.CpuLimit;
 import io.schism.nemesis.target.MemoryControl;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Simulates CPU and memory limits. A memory limit kills its node immediately. */
 public final class SimulatedResources {
-    private final List<Object> inForce = new CopyOnWriteArrayList<>();
+    private final List<Object> activeLimits = new CopyOnWriteArrayList<>();
     private final SimulatedProcesses processes;
 
     SimulatedResources(SimulatedProcesses processes) {
@@ -21,7 +21,7 @@ public final class SimulatedResources {
 
     /** Returns whether no limit is active. */
     public boolean free() {
-        return inForce.isEmpty();
+        return activeLimits.isEmpty();
     }
 
     public CpuControl cpu() {
@@ -34,39 +34,39 @@ public final class SimulatedResources {
 
     private final class Cpu implements CpuControl {
         @Override
-        public Optional<String> refusal() {
+        public Optional<String> unsupportedReason() {
             return Optional.empty();
         }
 
         @Override
-        public Limited limit(Node node, double cores) {
-            AtomicLong looks = new AtomicLong();
-            Limited limited = new Limited() {
+        public CpuLimit limit(Node node, double cores) {
+            AtomicLong reads = new AtomicLong();
+            CpuLimit limited = new CpuLimit() {
                 @Override
                 public long throttled() {
-                    return looks.incrementAndGet();
+                    return reads.incrementAndGet();
                 }
 
                 @Override
                 public void close() {
-                    inForce.remove(this);
+                    activeLimits.remove(this);
                 }
             };
-            inForce.add(limited);
+            activeLimits.add(limited);
             return limited;
         }
     }
 
     private final class Memory implements MemoryControl {
         @Override
-        public Optional<String> refusal() {
+        public Optional<String> unsupportedReason() {
             return Optional.empty();
         }
 
         @Override
-        public Squeezed squeeze(Node node) {
+        public MemoryLimit limitBelowUsage(Node node) {
             processes.kill(node);
-            Squeezed squeezed = new Squeezed() {
+            MemoryLimit squeezed = new MemoryLimit() {
                 @Override
                 public long kills() {
                     return 1;
@@ -74,10 +74,10 @@ public final class SimulatedResources {
 
                 @Override
                 public void close() {
-                    inForce.remove(this);
+                    activeLimits.remove(this);
                 }
             };
-            inForce.add(squeezed);
+            activeLimits.add(squeezed);
             return squeezed;
         }
     }

@@ -3,8 +3,8 @@ package io.schism.results.cluster;
 import io.schism.checkers.history.Operation;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
-import io.schism.results.figures.RecordedCall;
-import io.schism.results.figures.RecordedCall.Ending;
+import io.schism.results.metrics.RecordedCall;
+import io.schism.results.metrics.RecordedCall.Ending;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,33 +19,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallTable {
     /** The maximum number of calls shown. The offending call and the latest ones are kept. */
-    private static final int MOST = 8;
+    private static final int MAX_CALLS = 8;
 
-    private static final int LONGEST = 100;
-    private static final int MOST_DECIMALS = 6;
+    private static final int MAX_TEXT_LENGTH = 100;
+    private static final int MAX_DECIMALS = 6;
 
     private final RunRecord run;
-    private final Contradiction contradiction;
-    private final String time;
+    private final Violation violation;
+    private final String timeFormat;
 
-    private CallTable(RunRecord run, Contradiction contradiction, List<RecordedCall> calls) {
+    private CallTable(RunRecord run, Violation violation, List<RecordedCall> calls) {
         this.run = run;
-        this.contradiction = contradiction;
-        this.time = precision(calls);
+        this.violation = violation;
+        this.timeFormat = timeFormat(calls);
     }
 
     /** Returns one line per row. A final line counts any omitted calls. */
-    static List<String> of(RunRecord run, Contradiction contradiction) {
-        List<RecordedCall> calls = contradiction.calls().stream()
-                .sorted(Comparator.comparing((RecordedCall call) -> !call.equals(contradiction.wrong()))
-                        .thenComparing(
-                                Comparator.comparingLong(Contradiction::end).reversed()))
-                .limit(MOST)
+    static List<String> of(RunRecord run, Violation violation) {
+        List<RecordedCall> calls = violation.calls().stream()
+                .sorted(Comparator.comparing((RecordedCall call) -> !call.equals(violation.offending()))
+                        .thenComparing(Comparator.comparingLong(Violation::end).reversed()))
+                .limit(MAX_CALLS)
                 .toList();
-        List<String> lines = new CallTable(run, contradiction, calls).lines(calls);
-        int others = contradiction.calls().size() - calls.size();
-        if (others > 0) {
-            lines.add("  and " + others + " earlier; see the report for all");
+        List<String> lines = new CallTable(run, violation, calls).lines(calls);
+        int omitted = violation.calls().size() - calls.size();
+        if (omitted > 0) {
+            lines.add("  and " + omitted + " earlier; see the report for all");
         }
         return lines;
     }
@@ -53,10 +52,10 @@ final class CallTable {
     private List<String> lines(List<RecordedCall> calls) {
         long first =
                 calls.stream().mapToLong(call -> call.invocation().time()).min().orElse(0);
-        long last = calls.stream().mapToLong(Contradiction::end).max().orElse(0);
+        long last = calls.stream().mapToLong(Violation::end).max().orElse(0);
         List<Row> rows = new ArrayList<>(calls.stream().map(this::row).toList());
         run.faults().stream()
-                .filter(fault -> fault.proven() && fault.begun() != null && Facts.begun(fault) <= last)
+                .filter(fault -> fault.verified() && fault.begun() != null && CauseContext.begun(fault) <= last)
                 .filter(fault -> fault.healed() == null || fault.healed() >= first)
                 .map(this::row)
                 .forEach(rows::add);
@@ -80,67 +79,67 @@ final class CallTable {
     private Row row(RecordedCall call) {
         int process = call.invocation().process();
         String node = run.info().nodeOf(process);
-        String words = ShortAnswer.words(call, recorded(call), contradiction.details());
+        String text = AbbreviatedResponse.describe(call, recorded(call), violation.details());
         return new Row(
                 call.invocation().time(),
                 List.of(
-                        (call.equals(contradiction.wrong()) ? "✗ " : "  ") + "process " + process
+                        (call.equals(violation.offending()) ? "✗ " : "  ") + "process " + process
                                 + (node.isEmpty() ? "" : " on " + node),
-                        moment(call.invocation().time()),
+                        formatTime(call.invocation().time()),
                         call.completion() == null
                                 ? "no response"
-                                : moment(call.completion().time()),
-                        (words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "…")
+                                : formatTime(call.completion().time()),
+                        (text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…")
                                 + (call.ending() == Ending.OK
                                         ? ""
-                                        : " (" + call.ending().words() + ")")));
+                                        : " (" + call.ending().label() + ")")));
     }
 
     /** Returns the response from the history, because checkers abbreviate long responses in their evidence. */
     private @Nullable Operation recorded(RecordedCall call) {
-        Operation answer = call.completion();
-        return answer == null
+        Operation response = call.completion();
+        return response == null
                 ? null
                 : run.history().operations().stream()
-                        .filter(operation -> operation.index() == answer.index())
+                        .filter(operation -> operation.index() == response.index())
                         .findFirst()
                         .orElse(null);
     }
 
     private Row row(FaultWindow fault) {
         return new Row(
-                Facts.begun(fault),
+                CauseContext.begun(fault),
                 List.of(
                         "  fault",
-                        moment(Facts.begun(fault)),
-                        fault.healed() == null ? "the end" : moment(fault.healed()),
+                        formatTime(CauseContext.begun(fault)),
+                        fault.healed() == null ? "the end" : formatTime(fault.healed()),
                         fault.name()));
     }
 
-    private String moment(long nanos) {
-        return String.format(Locale.ROOT, time, nanos / 1e9);
+    private String formatTime(long nanos) {
+        return String.format(Locale.ROOT, timeFormat, nanos / 1e9);
     }
 
     /** Returns a time format with enough decimals to distinguish all timestamps. */
-    private static String precision(List<RecordedCall> calls) {
-        List<Long> moments = calls.stream()
-                .flatMapToLong(call -> LongStream.of(call.invocation().time(), Contradiction.end(call)))
+    private static String timeFormat(List<RecordedCall> calls) {
+        List<Long> timestamps = calls.stream()
+                .flatMapToLong(call -> LongStream.of(call.invocation().time(), Violation.end(call)))
                 .boxed()
                 .distinct()
                 .toList();
         int decimals = 3;
-        while (decimals < MOST_DECIMALS && !differ(moments, "%." + decimals + "f")) {
+        while (decimals < MAX_DECIMALS && !differ(timestamps, "%." + decimals + "f")) {
             decimals++;
         }
         return "%." + decimals + "f s";
     }
 
-    private static boolean differ(List<Long> moments, String format) {
-        return moments.stream()
-                        .map(moment -> String.format(Locale.ROOT, format, moment / 1e9))
+    private static boolean differ(List<Long> timestamps, String format) {
+        return timestamps.stream()
+                        .map(formatTime -> String.format(Locale.ROOT, format, formatTime / 1e9))
                         .distinct()
                         .count()
-                == moments.size();
+                == timestamps.size();
     }
 
     private record Row(long begin, List<String> cells) {}

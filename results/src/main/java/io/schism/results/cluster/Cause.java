@@ -9,10 +9,10 @@ import java.util.Set;
  * The likely cause of a violation.
  *
  * @param rule the rule that identified the cause
- * @param sentence the observed events in chronological order; contains no speculation
+ * @param description the observed events in chronological order; contains no speculation
  * @param from the time of the first event, in nanoseconds since the start of the run
  */
-public record Cause(Rule rule, String sentence, long from) {
+public record Cause(Rule rule, String description, long from) {
     /** The patterns that can be recognized. */
     public enum Rule {
         /** A majority of nodes lost unsynced writes in a power failure. */
@@ -31,35 +31,35 @@ public record Cause(Rule rule, String sentence, long from) {
         PART
     }
 
-    Cause(String sentence, long from) {
-        this(Rule.PART, sentence, from);
+    Cause(String description, long from) {
+        this(Rule.PART, description, from);
     }
 
-    private Cause by(Rule found) {
-        return new Cause(found, sentence, from);
+    private Cause withRule(Rule rule) {
+        return new Cause(rule, description, from);
     }
 
     /** Returns the cause of each violation in the run. An element is empty if no rule explains that violation. */
     public static List<Optional<Cause>> ofAll(RunRecord run, long end) {
         Roles roles = Roles.of(run, end);
-        return Contradiction.all(run).stream()
-                .map(shown -> shown.flatMap(contradiction -> of(new Facts(run, roles, contradiction))))
+        return Violation.all(run).stream()
+                .map(candidate -> candidate.flatMap(violation -> of(new CauseContext(run, roles, violation))))
                 .toList();
     }
 
     /** Returns the cause from the first rule whose preconditions all hold. No cause is better than a wrong one. */
-    static Optional<Cause> of(Facts facts) {
-        if (!Set.of("", "pinned").contains(facts.setting("client"))) {
+    static Optional<Cause> of(CauseContext context) {
+        if (!Set.of("", "pinned").contains(context.setting("client"))) {
             return Optional.empty(); // responses cannot be attributed to nodes
         }
-        PowerLoss power = new PowerLoss(facts);
-        StaleRead read = new StaleRead(facts);
+        PowerLossCause power = new PowerLossCause(context);
+        StaleReadCause read = new StaleReadCause(context);
         return power.lostWrite()
-                .or(power::positionsGivenTwice)
-                .map(cause -> cause.by(Rule.POWER_LOSS))
-                .or(() -> read.readFromOwnCopy().map(cause -> cause.by(Rule.OWN_COPY)))
-                .or(() -> read.deposedLeader().map(cause -> cause.by(Rule.DEPOSED_LEADER)))
-                .or(() -> new LostLock(facts).takenMeanwhile().map(cause -> cause.by(Rule.LOST_LOCK)))
-                .or(() -> new EndedLease(facts).endedByOldLeader());
+                .or(power::reusedRevision)
+                .map(cause -> cause.withRule(Rule.POWER_LOSS))
+                .or(() -> read.localRead().map(cause -> cause.withRule(Rule.OWN_COPY)))
+                .or(() -> read.staleLeader().map(cause -> cause.withRule(Rule.DEPOSED_LEADER)))
+                .or(() -> new LostLockCause(context).acquiredByAnother().map(cause -> cause.withRule(Rule.LOST_LOCK)))
+                .or(() -> new LeaseExpiryCause(context).revokedByStaleLeader());
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import io.schism.nemesis.target.Link;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.Traffic.Message;
-import io.schism.results.figures.RecordedCall.Ending;
+import io.schism.results.metrics.RecordedCall.Ending;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param calls the client calls, in invocation order
  * @param messages the messages between nodes, in send order
  */
-public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Call> calls, List<Message> messages) {
+public record Diagram(
+        long end, List<Node> nodes, List<Partition> partitions, List<Call> calls, List<Message> messages) {
     /** The maximum number of calls drawn individually. Beyond it, calls far from notable times are only counted. */
-    private static final int MOST_CALLS = 8_000;
+    private static final int MAX_CALLS = 8_000;
 
     private static final int INTERVALS = 600;
-    private static final int LONGEST_BODY = 160;
-    private static final long AROUND = 300_000_000;
+    private static final int MAX_BODY_LENGTH = 160;
+    private static final long WINDOW_RADIUS_NANOS = 300_000_000;
 
     public Diagram {
         nodes = List.copyOf(nodes);
@@ -68,8 +69,8 @@ public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Ca
      *
      * @param nodes the partitioned nodes
      */
-    public record Wall(long from, long to, String label, List<String> nodes, List<Link> links) {
-        public Wall {
+    public record Partition(long from, long to, String label, List<String> nodes, List<Link> links) {
+        public Partition {
             nodes = List.copyOf(nodes);
             links = List.copyOf(links);
         }
@@ -103,14 +104,14 @@ public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Ca
         object.put("end", end);
         object.put("nodes", nodes);
         object.put("partitions", partitions);
-        object.put("outcomes", Arrays.stream(Ending.values()).map(Ending::word).toList());
-        List<long[]> whole = whole(notable);
-        object.put("detailedRanges", whole);
+        object.put("outcomes", Arrays.stream(Ending.values()).map(Ending::id).toList());
+        List<long[]> detailedRanges = detailedRanges(notable);
+        object.put("detailedRanges", detailedRanges);
         object.put(
                 "calls",
                 calls.stream()
-                        .filter(call ->
-                                call.part != Part.NONE || whole.stream().anyMatch(window -> inside(call, window)))
+                        .filter(call -> call.part != Part.NONE
+                                || detailedRanges.stream().anyMatch(window -> inside(call, window)))
                         .map(this::json)
                         .toList());
         object.put("messages", messages.stream().map(this::json).toList());
@@ -121,23 +122,23 @@ public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Ca
     }
 
     /** Returns the ranges in which every call is drawn: the whole run, or as many notable times as fit the limit. */
-    private List<long[]> whole(List<Long> notable) {
-        if (calls.size() <= MOST_CALLS) {
+    private List<long[]> detailedRanges(List<Long> notable) {
+        if (calls.size() <= MAX_CALLS) {
             return List.of(new long[] {0, end});
         }
-        List<long[]> whole = new ArrayList<>();
+        List<long[]> detailedRanges = new ArrayList<>();
         Set<Call> drawn = new HashSet<>();
         for (long moment : notable) {
-            long[] window = {Math.max(0, moment - AROUND), Math.min(end, moment + AROUND)};
+            long[] window = {Math.max(0, moment - WINDOW_RADIUS_NANOS), Math.min(end, moment + WINDOW_RADIUS_NANOS)};
             List<Call> more = calls.stream()
                     .filter(call -> inside(call, window) && !drawn.contains(call))
                     .toList();
-            if (drawn.size() + more.size() <= MOST_CALLS) {
+            if (drawn.size() + more.size() <= MAX_CALLS) {
                 drawn.addAll(more);
-                whole.add(window);
+                detailedRanges.add(window);
             }
         }
-        return union(whole);
+        return union(detailedRanges);
     }
 
     private static List<long[]> union(List<long[]> windows) {
@@ -160,19 +161,19 @@ public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Ca
     /** Counts a node's served, unavailable and indeterminate calls per interval, by completion time. */
     private List<int[]> counts(Node node, long interval) {
         int intervals = (int) (end / interval) + 1;
-        int[] answered = new int[intervals];
-        int[] unserved = new int[intervals];
-        int[] unknown = new int[intervals];
+        int[] served = new int[intervals];
+        int[] unavailable = new int[intervals];
+        int[] indeterminate = new int[intervals];
         for (Call call : calls) {
             int at = (int) (Math.min(end, Math.max(call.from, call.to)) / interval);
             if (call.node.equals(node.name)) {
-                (call.ending.answered() ? answered : call.ending == Ending.UNSERVED ? unserved : unknown)[at]++;
+                (call.ending.served() ? served : call.ending == Ending.UNAVAILABLE ? unavailable : indeterminate)[at]++;
             }
         }
-        return List.of(answered, unserved, unknown);
+        return List.of(served, unavailable, indeterminate);
     }
 
-    private int place(String node) {
+    private int rowOf(String node) {
         for (int i = 0; i < nodes.size(); i++) {
             if (nodes.get(i).name.equals(node)) {
                 return i;
@@ -184,7 +185,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Ca
     /** Encodes a call compactly, with times in microseconds, because a page may hold thousands. */
     private List<Object> json(Call call) {
         return List.of(
-                place(call.node),
+                rowOf(call.node),
                 call.from / 1000,
                 call.to < 0 ? -1 : call.to / 1000,
                 call.ending.ordinal(),
@@ -194,13 +195,13 @@ public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Ca
 
     private List<Object> json(Message message) {
         return List.of(
-                place(message.from()),
-                place(message.to()),
+                rowOf(message.from()),
+                rowOf(message.to()),
                 message.sent() / 1000,
                 message.arrived() < 0 ? -1 : message.arrived() / 1000,
                 message.lost(),
-                message.body().length() <= LONGEST_BODY
+                message.body().length() <= MAX_BODY_LENGTH
                         ? message.body()
-                        : message.body().substring(0, LONGEST_BODY) + "…");
+                        : message.body().substring(0, MAX_BODY_LENGTH) + "…");
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NearMisses {
     /** The margin before the recorded heal time in which a partition may already have ended. */
-    private static final long HEALING = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long HEAL_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private NearMisses() {}
 
@@ -25,24 +25,32 @@ public final class NearMisses {
      * @param time nanoseconds since the start of the run
      */
     public static boolean since(long time, RunInfo info, List<FaultWindow> faults, History history) {
-        return info.knowsNodes() && faults.stream().anyMatch(fault -> under(fault, time, info, history));
+        return info.hasPinnedClients() && faults.stream().anyMatch(fault -> occurredDuring(fault, time, info, history));
     }
 
-    private static boolean under(FaultWindow fault, long time, RunInfo info, History history) {
+    private static boolean occurredDuring(FaultWindow fault, long time, RunInfo info, History history) {
         Long begun = fault.begun();
         Long healed = fault.healed();
-        if (!fault.fault().equals("partition") || !fault.proven() || begun == null || healed == null || begun < time) {
+        if (!fault.fault().equals("partition")
+                || !fault.verified()
+                || begun == null
+                || healed == null
+                || begun < time) {
             return false;
         }
-        List<String> alone = info.nodes().stream()
-                .filter(node -> 2 * reached(node, info.nodes(), fault.cut())
+        List<String> minority = info.nodes().stream()
+                .filter(node -> 2 * reachableCount(node, info.nodes(), fault.cut())
                         <= info.nodes().size())
                 .toList();
         for (int i = history.size() - 1; i >= 0 && history.get(i).time() > begun; i--) {
-            Operation answer = history.get(i);
-            if (answer.ofClient() && answer.type() == Operation.Type.OK && answer.time() < healed - HEALING) {
-                Operation asked = history.get(history.pairOf(i));
-                if (asked.time() > begun && wantsNewest(asked) && alone.contains(info.nodeOf(asked.process()))) {
+            Operation response = history.get(i);
+            if (response.ofClient()
+                    && response.type() == Operation.Type.OK
+                    && response.time() < healed - HEAL_MARGIN_NANOS) {
+                Operation request = history.get(history.pairOf(i));
+                if (request.time() > begun
+                        && isLinearizableRead(request)
+                        && minority.contains(info.nodeOf(request.process()))) {
                     return true;
                 }
             }
@@ -51,16 +59,16 @@ public final class NearMisses {
     }
 
     /** Returns the number of nodes that this node can reach, including itself. */
-    private static long reached(String node, List<String> nodes, List<Link> cut) {
+    private static long reachableCount(String node, List<String> nodes, List<Link> cut) {
         return nodes.stream()
                 .filter(other -> other.equals(node)
                         || !(cut.contains(new Link(node, other)) || cut.contains(new Link(other, node))))
                 .count();
     }
 
-    private static boolean wantsNewest(Operation asked) {
-        boolean anyAge =
-                asked.value() instanceof Map<?, ?> read && (read.containsKey("serializable") || read.containsKey("at"));
-        return (asked.f().equals("read") || asked.f().equals("get")) && !anyAge;
+    private static boolean isLinearizableRead(Operation request) {
+        boolean mayBeStale = request.value() instanceof Map<?, ?> read
+                && (read.containsKey("serializable") || read.containsKey("at"));
+        return (request.f().equals("read") || request.f().equals("get")) && !mayBeStale;
     }
 }

@@ -48,9 +48,9 @@ final class Roles {
     }
 
     /** Returns when the injection began. Its nodes may be dead from then on, well before the fault is recorded. */
-    static long decided(FaultWindow fault) {
+    static long injectionStart(FaultWindow fault) {
         Double injection = fault.injectionMillis();
-        return Facts.begun(fault) - (injection == null ? 0 : (long) (injection * 1e6));
+        return CauseContext.begun(fault) - (injection == null ? 0 : (long) (injection * 1e6));
     }
 
     /**
@@ -60,7 +60,7 @@ final class Roles {
     static boolean mayEnd(FaultWindow fault, long roleTaken) {
         boolean survives = pauses(fault)
                 || (fault.fault().equals("disk") && fault.variant().equals("hung"));
-        return !survives && roleTaken < (restartsAtOnce(fault) ? decided(fault) : Facts.begun(fault));
+        return !survives && roleTaken < (restartsAtOnce(fault) ? injectionStart(fault) : CauseContext.begun(fault));
     }
 
     private static List<Span> spans(List<RoleChange> changes, List<FaultWindow> deaths, long end) {
@@ -72,7 +72,7 @@ final class Roles {
             long next = i + 1 < changes.size() ? changes.get(i + 1).since() : end;
             long to = deaths.stream()
                     .filter(fault -> mayEnd(fault, from))
-                    .map(Facts::begun)
+                    .map(CauseContext::begun)
                     .filter(death -> death < next)
                     .findFirst()
                     .orElse(next);
@@ -94,7 +94,7 @@ final class Roles {
     }
 
     /** Returns the term that this node led throughout the given period, if any. */
-    Optional<Span> led(String node, long from, long to) {
+    Optional<Span> leaderSpan(String node, long from, long to) {
         return of(node).stream()
                 .filter(span -> span.role() == Role.LEADER && span.from() <= from && span.to() >= to)
                 .findFirst();
@@ -104,24 +104,25 @@ final class Roles {
      * Returns the first leader of a later term. Ignores leaders after a restore, since terms are not comparable across
      * one.
      */
-    Optional<Reign> firstAfter(Span old) {
-        return reigns().stream()
-                .filter(reign -> reign.span().term() > old.term()
-                        && reign.span().from() >= old.from() // terms restart if the log is lost
-                        && !restores.during(old.from(), reign.span().from()))
+    Optional<LeaderInterval> successorOf(Span old) {
+        return leaderIntervals().stream()
+                .filter(interval -> interval.span().term() > old.term()
+                        && interval.span().from() >= old.from() // terms restart if the log is lost
+                        && !restores.during(old.from(), interval.span().from()))
                 .findFirst();
     }
 
     /** Returns all leader intervals, ordered by start time. */
-    List<Reign> reigns() {
-        List<Reign> reigns = new ArrayList<>();
+    List<LeaderInterval> leaderIntervals() {
+        List<LeaderInterval> leaderIntervals = new ArrayList<>();
         spans.forEach((node, own) -> own.stream()
                 .filter(span -> span.role() == Role.LEADER)
-                .forEach(span -> reigns.add(new Reign(node, span))));
-        reigns.sort(Comparator.comparingLong(reign -> reign.span().from()));
-        return reigns;
+                .forEach(span -> leaderIntervals.add(new LeaderInterval(node, span))));
+        leaderIntervals.sort(
+                Comparator.comparingLong(interval -> interval.span().from()));
+        return leaderIntervals;
     }
 
     /** A period in which a node was the leader. */
-    record Reign(String node, Span span) {}
+    record LeaderInterval(String node, Span span) {}
 }

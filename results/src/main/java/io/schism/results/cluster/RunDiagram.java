@@ -1,6 +1,6 @@
 package io.schism.results.cluster;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.FaultWindow;
@@ -10,8 +10,8 @@ import io.schism.results.Traffic.Message;
 import io.schism.results.cluster.Diagram.Call;
 import io.schism.results.cluster.Diagram.Gap;
 import io.schism.results.cluster.Diagram.Part;
-import io.schism.results.cluster.Diagram.Wall;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.cluster.Diagram.Partition;
+import io.schism.results.metrics.RecordedCall;
 import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,22 +29,22 @@ public final class RunDiagram {
     /** The margin shown on each side of the violation, as a fraction of its duration. */
     private static final double MARGIN = 0.12;
 
-    private static final int LONGEST_WORDS = 120;
-    private static final long LEAST_MARGIN = 250_000_000;
+    private static final int MAX_LABEL_LENGTH = 120;
+    private static final long MIN_MARGIN_NANOS = 250_000_000;
 
     private final RunRecord run;
     private final Diagram diagram;
-    private final @Nullable Contradiction contradiction;
+    private final @Nullable Violation violation;
     private final @Nullable Cause cause;
     private final Roles roles;
 
     private RunDiagram(RunRecord run, long end) {
         this.run = run;
-        this.contradiction = Contradiction.of(run).orElse(null);
+        this.violation = Violation.of(run).orElse(null);
         this.roles = Roles.of(run, end);
-        this.cause = contradiction == null
+        this.cause = violation == null
                 ? null
-                : Cause.of(new Facts(run, roles, contradiction)).orElse(null);
+                : Cause.of(new CauseContext(run, roles, violation)).orElse(null);
         this.diagram = new Diagram(
                 end,
                 Stream.concat(run.info().nodes().stream(), services(run))
@@ -61,8 +61,12 @@ public final class RunDiagram {
                         .toList(),
                 run.faults().stream()
                         .filter(fault -> fault.begun() != null && !fault.cut().isEmpty())
-                        .map(fault -> new Wall(
-                                Facts.begun(fault), healed(fault, end), fault.name(), fault.targets(), fault.cut()))
+                        .map(fault -> new Partition(
+                                CauseContext.begun(fault),
+                                healed(fault, end),
+                                fault.name(),
+                                fault.targets(),
+                                fault.cut()))
                         .toList(),
                 calls(run),
                 run.traffic().messages());
@@ -93,12 +97,12 @@ public final class RunDiagram {
 
     /** Returns the cause of the violation, or an empty string if no rule matches. */
     public String cause() {
-        return cause == null ? "" : cause.sentence();
+        return cause == null ? "" : cause.description();
     }
 
     /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */
     public List<String> table() {
-        return contradiction == null ? List.of() : CallTable.of(run, contradiction);
+        return violation == null ? List.of() : CallTable.of(run, violation);
     }
 
     /** Returns a caption for the drawn messages, or an empty string if there are none. */
@@ -108,30 +112,30 @@ public final class RunDiagram {
         if (drawn.isEmpty()) {
             return "";
         }
-        String some = drawn.size() == traffic.all()
+        String rangeNote = drawn.size() == traffic.all()
                 ? ""
-                : "This page shows " + Amounts.count(drawn.size()) + " of " + Amounts.count(traffic.all())
+                : "This page shows " + Formats.count(drawn.size()) + " of " + Formats.count(traffic.all())
                         + ": all from "
-                        + Amounts.moment(drawn.get(0).sent()) + " to "
-                        + Amounts.moment(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
-        return "Arrows are messages between nodes, ✕ marks lost ones. " + some
+                        + Formats.timestamp(drawn.get(0).sent()) + " to "
+                        + Formats.timestamp(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
+        return "Arrows are messages between nodes, ✕ marks lost ones. " + rangeNote
                 + "Dense areas are thinned out; zoom in to see every message.";
     }
 
     /** Returns the violation as a standalone SVG; empty if there is no violation. */
     public Optional<String> picture() {
         long[] view = view();
-        return view == null || empty() ? Optional.empty() : Optional.of(Picture.svg(diagram, view[0], view[1]));
+        return view == null || empty() ? Optional.empty() : Optional.of(DiagramSvg.svg(diagram, view[0], view[1]));
     }
 
     /** Returns the data for {@code cluster.js}. */
     public Map<String, @Nullable Object> json() {
         List<Long> notable = new ArrayList<>();
-        if (contradiction != null) {
-            notable.add(Contradiction.end(contradiction.wrong()));
-            contradiction.calls().forEach(call -> notable.add(call.invocation().time()));
+        if (violation != null) {
+            notable.add(Violation.end(violation.offending()));
+            violation.calls().forEach(call -> notable.add(call.invocation().time()));
         }
-        roles.reigns().forEach(reign -> notable.add(reign.span().from()));
+        roles.leaderIntervals().forEach(reign -> notable.add(reign.span().from()));
         Map<String, @Nullable Object> json = new LinkedHashMap<>(diagram.json(notable));
         json.put("view", view());
         return json;
@@ -139,25 +143,25 @@ public final class RunDiagram {
 
     /** Returns the initial time range, from the cause to the violation, or null to show the whole run. */
     private long @Nullable [] view() {
-        if (contradiction == null) {
+        if (violation == null) {
             return null;
         }
         long from = cause == null ? Long.MAX_VALUE : cause.from();
-        long to = Contradiction.end(contradiction.wrong());
-        for (RecordedCall call : contradiction.calls()) {
+        long to = Violation.end(violation.offending());
+        for (RecordedCall call : violation.calls()) {
             from = Math.min(from, call.invocation().time());
-            to = Math.max(to, Contradiction.end(call));
+            to = Math.max(to, Violation.end(call));
         }
-        long margin = Math.max(LEAST_MARGIN, (long) ((to - from) * MARGIN));
+        long margin = Math.max(MIN_MARGIN_NANOS, (long) ((to - from) * MARGIN));
         return new long[] {Math.max(0, from - margin), Math.min(diagram.end(), to + margin)};
     }
 
     private static List<Gap> gaps(
-            RunRecord run, long end, Predicate<FaultWindow> chosen, Function<FaultWindow, String> words) {
+            RunRecord run, long end, Predicate<FaultWindow> filter, Function<FaultWindow, String> label) {
         return run.faults().stream()
                 .filter(fault -> fault.begun() != null)
-                .filter(chosen)
-                .map(fault -> new Gap(Facts.begun(fault), healed(fault, end), words.apply(fault)))
+                .filter(filter)
+                .map(fault -> new Gap(CauseContext.begun(fault), healed(fault, end), label.apply(fault)))
                 .toList();
     }
 
@@ -167,7 +171,7 @@ public final class RunDiagram {
             return fault.name();
         }
         return (fault.variant().equals("monotonic-drift") ? "monotonic clock " : "clock ")
-                + Amounts.duration(Math.abs(nanos))
+                + Formats.duration(Math.abs(nanos))
                 + (nanos < 0 ? " behind" : " ahead");
     }
 
@@ -180,14 +184,14 @@ public final class RunDiagram {
         for (RecordedCall call : RecordedCall.of(run.history())) {
             Operation invocation = call.invocation();
             String node = run.info().nodeOf(invocation.process());
-            if (invocation.time() >= 0 && !node.isEmpty() && call.asked()) {
+            if (invocation.time() >= 0 && !node.isEmpty() && call.attempted()) {
                 Optional<RecordedCall> evidence = evidence(invocation.index());
                 calls.add(new Call(
                         node,
                         invocation.time(),
                         call.completion() == null ? -1 : call.completion().time(),
                         call.ending(),
-                        words(call, evidence.orElse(call)),
+                        label(call, evidence.orElse(call)),
                         evidence.map(this::part).orElse(Part.NONE)));
             }
         }
@@ -196,41 +200,41 @@ public final class RunDiagram {
 
     /** Returns the call as it appears in the evidence, where long responses are reduced to the relevant part. */
     private Optional<RecordedCall> evidence(long invocation) {
-        return contradiction == null
+        return violation == null
                 ? Optional.empty()
-                : contradiction.calls().stream()
+                : violation.calls().stream()
                         .filter(call -> call.invocation().index() == invocation)
                         .findFirst();
     }
 
-    private String words(RecordedCall call, RecordedCall evidence) {
-        return evidence.equals(call) || contradiction == null
-                ? words(evidence)
-                : ShortAnswer.words(evidence, call.completion(), contradiction.details());
+    private String label(RecordedCall call, RecordedCall evidence) {
+        return evidence.equals(call) || violation == null
+                ? label(evidence)
+                : AbbreviatedResponse.describe(evidence, call.completion(), violation.details());
     }
 
-    private String words(RecordedCall call) {
+    private String label(RecordedCall call) {
         Operation completion = call.completion();
-        String text = completion != null && completion.value() instanceof Map<?, ?> answer && answer.containsKey("at")
-                ? positioned(call.invocation(), answer)
-                : OperationText.withKey(call);
-        return text.length() <= LONGEST_WORDS ? text : text.substring(0, LONGEST_WORDS) + "…";
+        String text =
+                completion != null && completion.value() instanceof Map<?, ?> response && response.containsKey("at")
+                        ? revisionedLabel(call.invocation(), response)
+                        : OperationText.withKey(call);
+        return text.length() <= MAX_LABEL_LENGTH ? text : text.substring(0, MAX_LABEL_LENGTH) + "…";
     }
 
     /** Describes a request to a revisioned store and the relevant part of its response. */
-    private String positioned(Operation invocation, Map<?, ?> answer) {
-        if (answer.get("changes") instanceof List<?> changes) {
-            Object position =
-                    contradiction == null ? null : contradiction.details().get("revision");
-            List<String> there = changes.stream()
+    private String revisionedLabel(Operation invocation, Map<?, ?> response) {
+        if (response.get("changes") instanceof List<?> changes) {
+            Object revision = violation == null ? null : violation.details().get("revision");
+            List<String> changesAtRevision = changes.stream()
                     .flatMap(change ->
                             change instanceof List<?> parts && parts.size() > 1 ? Stream.of(parts) : Stream.empty())
-                    .filter(change -> Objects.equals(change.get(1), position))
+                    .filter(change -> Objects.equals(change.get(1), revision))
                     .map(change -> change.get(0) + (change.size() > 2 ? " = " + change.get(2) : " deleted"))
                     .toList();
-            return there.isEmpty()
-                    ? "changes up to revision " + answer.get("at")
-                    : "revision " + position + ": " + String.join(", ", there);
+            return changesAtRevision.isEmpty()
+                    ? "changes up to revision " + response.get("at")
+                    : "revision " + revision + ": " + String.join(", ", changesAtRevision);
         }
         String request = invocation.f();
         try {
@@ -238,18 +242,18 @@ public final class RunDiagram {
         } catch (IllegalArgumentException other) {
             request += " " + OperationText.value(invocation.value()); // not a store request
         }
-        String value = answer.get("entries") instanceof List<?> entries
+        String value = response.get("entries") instanceof List<?> entries
                         && entries.size() == 1
                         && entries.get(0) instanceof List<?> entry
                         && entry.size() > 2
                 ? " → " + entry.get(2)
                 : "";
-        return "revision " + answer.get("at") + ": " + request + value;
+        return "revision " + response.get("at") + ": " + request + value;
     }
 
     private Part part(RecordedCall evidence) {
-        return contradiction != null
-                        && contradiction.wrong().invocation().index()
+        return violation != null
+                        && violation.offending().invocation().index()
                                 == evidence.invocation().index()
                 ? Part.OFFENDING
                 : Part.EVIDENCE;

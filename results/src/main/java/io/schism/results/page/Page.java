@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Page {
     private static final String D3 = "/META-INF/resources/webjars/d3/7.9.0/dist/d3.min.js";
-    private static final String STYLE = own("page.css");
+    private static final String STYLE = readResource("page.css");
     private static final Mustache.Compiler TEMPLATES = Mustache.compiler()
             .escapeHTML(true)
             .strictSections(true)
             .emptyStringIsFalse(true)
-            .withLoader(name -> new StringReader(own(name + ".mustache")));
+            .withLoader(name -> new StringReader(readResource(name + ".mustache")));
 
     private Page() {}
 
@@ -62,7 +62,7 @@ public final class Page {
 
     /** Renders only the template, without the surrounding page, for example for a standalone SVG. */
     public static String fill(String template, Object model) {
-        return TEMPLATES.compile(own(template + ".mustache")).execute(model);
+        return TEMPLATES.compile(readResource(template + ".mustache")).execute(model);
     }
 
     private static String withData(
@@ -70,12 +70,12 @@ public final class Page {
             String template,
             Object model,
             Map<String, ? extends @Nullable Object> data,
-            String... drawing) {
-        List<String> scripts = new ArrayList<>(List.of(read(D3), own("page.js")));
-        for (String script : drawing) {
-            scripts.add(own(script));
+            String... scriptNames) {
+        List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js")));
+        for (String script : scriptNames) {
+            scripts.add(readResource(script));
         }
-        String json = "<script type=\"application/json\" id=\"data\">" + embedded(data) + "</script>";
+        String json = "<script type=\"application/json\" id=\"data\">" + embeddableJson(data) + "</script>";
         return assemble(title, fill(template, model) + json, scripts);
     }
 
@@ -83,7 +83,7 @@ public final class Page {
      * Returns JSON that is safe inside a {@code <script>} element. In JSON, {@code <} occurs only in strings, so
      * escaping it preserves the meaning and hides {@code </script>} and {@code <!--} from the HTML parser.
      */
-    private static String embedded(Map<String, ? extends @Nullable Object> data) {
+    private static String embeddableJson(Map<String, ? extends @Nullable Object> data) {
         return Json.line(data)
                 .replace("<", "\\u003c")
                 .replace("\u2028", "\\u2028")
@@ -122,7 +122,7 @@ public final class Page {
     }
 
     /** Reads a text resource of this package. */
-    private static String own(String name) {
+    private static String readResource(String name) {
         return read("/io/schism/results/page/" + name);
     }
 

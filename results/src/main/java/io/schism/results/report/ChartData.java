@@ -1,11 +1,11 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The data for {@code charts.js}. Its size is bounded, because points are sampled and calls are counted per time slice.
  */
 final class ChartData {
-    private static final int MOST_INTERVALS = 120;
-    private static final int FEWEST_INTERVALS = 20;
-    private static final int CALLS_IN_AN_INTERVAL = 10;
+    private static final int MAX_INTERVALS = 120;
+    private static final int MIN_INTERVALS = 20;
+    private static final int CALLS_PER_INTERVAL = 10;
     /** The number of slices per interval. Counting per slice gives more detail when the reader zooms in. */
     private static final int SLICES = 10;
 
@@ -60,9 +60,9 @@ final class ChartData {
         Map<String, Object> rate = new LinkedHashMap<>();
         List<String> functions = functions();
         for (RecordedCall.Ending ending : RecordedCall.Ending.values()) {
-            List<RecordedCall> some = ended(calls, ending);
-            latency.put(ending.word(), LatencyPoints.of(some, functions));
-            rate.put(ending.word(), counts(some));
+            List<RecordedCall> subset = withOutcome(calls, ending);
+            latency.put(ending.id(), LatencyPoints.of(subset, functions));
+            rate.put(ending.id(), counts(subset));
         }
         object.put("latency", latency);
         object.put("quantiles", quantiles());
@@ -81,16 +81,17 @@ final class ChartData {
     String sampled() {
         long drawn = 0;
         for (RecordedCall.Ending ending : RecordedCall.Ending.values()) {
-            drawn += Math.min(LatencyPoints.MOST, ended(calls, ending).size());
+            drawn += Math.min(
+                    LatencyPoints.MAX_POINTS, withOutcome(calls, ending).size());
         }
         return drawn == calls.size()
                 ? ""
-                : "About " + Amounts.count(drawn) + " of " + Amounts.count(calls.size())
+                : "About " + Formats.count(drawn) + " of " + Formats.count(calls.size())
                         + " operations are drawn: the slowest, the fastest and two others per time slice."
                         + " Percentiles and throughput include all operations.";
     }
 
-    private static List<RecordedCall> ended(List<RecordedCall> calls, RecordedCall.Ending ending) {
+    private static List<RecordedCall> withOutcome(List<RecordedCall> calls, RecordedCall.Ending ending) {
         return calls.stream().filter(call -> call.ending() == ending).toList();
     }
 
@@ -103,9 +104,9 @@ final class ChartData {
         return calls.stream().map(call -> call.invocation().f()).distinct().toList();
     }
 
-    private int[] counts(List<RecordedCall> some) {
+    private int[] counts(List<RecordedCall> subset) {
         int[] counts = new int[(int) (end / slice) + 1];
-        some.forEach(call -> counts[(int) (completed(call) / slice)]++);
+        subset.forEach(call -> counts[(int) (completed(call) / slice)]++);
         return counts;
     }
 
@@ -140,15 +141,16 @@ final class ChartData {
     /** Counts the served calls and the other completions per node and slice. */
     private List<Map<String, Object>> nodes() {
         List<Map<String, Object>> nodes = new ArrayList<>();
-        for (String node : !info.knowsNodes() ? List.<String>of() : info.nodes()) {
-            List<RecordedCall> own = calls.stream()
+        for (String node : !info.hasPinnedClients() ? List.<String>of() : info.nodes()) {
+            List<RecordedCall> nodeCalls = calls.stream()
                     .filter(call -> info.nodeOf(call.invocation().process()).equals(node))
                     .toList();
-            int[] all = counts(own);
-            int[] answered = counts(own.stream().filter(RecordedCall::answered).toList());
+            int[] all = counts(nodeCalls);
+            int[] served =
+                    counts(nodeCalls.stream().filter(RecordedCall::served).toList());
             int[] other = new int[all.length];
-            Arrays.setAll(other, i -> all[i] - answered[i]);
-            nodes.add(Map.of("name", node, "served", answered, "notServed", other));
+            Arrays.setAll(other, i -> all[i] - served[i]);
+            nodes.add(Map.of("name", node, "served", served, "notServed", other));
         }
         return nodes;
     }
@@ -160,14 +162,14 @@ final class ChartData {
         object.put("start", window.begun());
         Long healed = window.healed();
         object.put("stop", healed == null ? -1 : healed);
-        object.put("verified", window.proven());
+        object.put("verified", window.verified());
         object.put("evidence", window.evidence());
         return object;
     }
 
     /** Chooses an interval that holds several calls, because percentiles and rates of very few calls are noise. */
     private static long interval(long end, int calls) {
-        int intervals = Math.max(FEWEST_INTERVALS, Math.min(MOST_INTERVALS, calls / CALLS_IN_AN_INTERVAL));
+        int intervals = Math.max(MIN_INTERVALS, Math.min(MAX_INTERVALS, calls / CALLS_PER_INTERVAL));
         for (long millis : NICE_MILLIS) {
             if (end / (millis * 1_000_000) <= intervals) {
                 return millis * 1_000_000;

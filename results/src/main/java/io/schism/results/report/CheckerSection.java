@@ -13,7 +13,7 @@ import java.util.List;
  * @param details the checker's details
  */
 record CheckerSection(String name, String verdict, String glyph, String reason, DetailTree details) {
-    private static final int MOST = 60;
+    private static final int MAX_SECTIONS = 60;
 
     /** Returns whether the checker reported any details. */
     boolean hasDetails() {
@@ -21,7 +21,7 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
     }
 
     /**
-     * Returns at most {@value #MOST} sections. A result that is not valid is followed by its parts, worst first. The
+     * Returns at most {@value #MAX_SECTIONS} sections. A result that is not valid is followed by its parts, worst first. The
      * parts of a valid result are omitted, because its reason summarizes them.
      */
     static List<CheckerSection> of(List<CheckResult> checkers) {
@@ -31,13 +31,13 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
     }
 
     private static void add(List<CheckerSection> sections, String prefix, CheckResult result) {
-        if (sections.size() >= MOST) {
+        if (sections.size() >= MAX_SECTIONS) {
             return;
         }
         String name = prefix + result.checker();
         sections.add(new CheckerSection(
                 name,
-                result.verdict().word(),
+                result.verdict().id(),
                 Headline.glyph(result.verdict()),
                 result.reason(),
                 DetailTree.of(result.details())));

@@ -16,12 +16,12 @@ public final class CommandLine {
     private CommandLine() {}
 
     /** Joins the arguments, quoting those that contain shell metacharacters. */
-    public static String of(List<String> words) {
-        return words.stream().map(CommandLine::quote).collect(Collectors.joining(" "));
+    public static String of(List<String> arguments) {
+        return arguments.stream().map(CommandLine::quote).collect(Collectors.joining(" "));
     }
 
-    private static String quote(String word) {
-        return word.matches("[A-Za-z0-9_@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    private static String quote(String argument) {
+        return argument.matches("[A-Za-z0-9_@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 
     /** Returns whether the character at {@code index} is inside a {@code ./schism} command quoted in prose. */

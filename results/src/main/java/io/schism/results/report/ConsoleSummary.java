@@ -1,17 +1,17 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.nemesis.Coverage;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.cluster.Exposures;
+import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.cluster.RunDiagram;
-import io.schism.results.figures.AvailabilityFigures;
-import io.schism.results.figures.OperationFigures;
-import io.schism.results.figures.RunFigures;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.OperationMetrics;
+import io.schism.results.metrics.RunMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsoleSummary {
     /** The key of a checker detail that holds a one-sentence summary to print after every run. */
-    private static final String IN_SHORT = "summary";
+    private static final String SUMMARY_KEY = "summary";
 
     private static final int INDENT = 8;
     private static final int WIDTH = 80;
@@ -50,7 +50,7 @@ public final class ConsoleSummary {
         ConsoleSummary summary = new ConsoleSummary(colours);
         summary.verdict(run);
         summary.events(run);
-        summary.next(run.info(), directory);
+        summary.nextSteps(run.info(), directory);
         return summary.text.toString();
     }
 
@@ -66,14 +66,14 @@ public final class ConsoleSummary {
         }
         ConsoleSummary summary = new ConsoleSummary(false);
         summary.verdict(run);
-        summary.next(run.info(), directory);
+        summary.nextSteps(run.info(), directory);
         return summary.text.toString();
     }
 
     private void verdict(RunRecord run) {
         Headline headline = Headline.of(run.result());
         RunInfo info = run.info();
-        text.append(marked(colour(headline.verdict()), headline.verdict().toUpperCase(Locale.ROOT)))
+        text.append(styled(colour(headline.verdict()), headline.verdict().toUpperCase(Locale.ROOT)))
                 .append("  ")
                 .append(info.workload())
                 .append(" on ")
@@ -85,20 +85,20 @@ public final class ConsoleSummary {
                 .append("\n\n");
         paragraph("", headline.reason(), BOLD);
         for (CheckResult checker : Headline.checkers(run.result())) {
-            String words = checker.checker() + ": " + checker.reason();
+            String content = checker.checker() + ": " + checker.reason();
             boolean inHeadline =
-                    headline.reason().equals(words) || headline.reason().equals(checker.reason());
+                    headline.reason().equals(content) || headline.reason().equals(checker.reason());
             if (checker.verdict() != Verdict.VALID && !inHeadline) {
-                paragraph("", "also " + checker.verdict().word() + ", " + words, "");
+                paragraph("", "also " + checker.verdict().id() + ", " + content, "");
             }
         }
         if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
-            contradiction(run);
+            violation(run);
         }
         text.append('\n');
     }
 
-    private void contradiction(RunRecord run) {
+    private void violation(RunRecord run) {
         RunDiagram diagram = RunDiagram.of(run, Report.end(run));
         if (!diagram.table().isEmpty()) {
             text.append('\n');
@@ -114,36 +114,36 @@ public final class ConsoleSummary {
         load(run);
         errors(UnexpectedErrors.in(run.history()));
         for (CheckResult checker : Headline.checkers(run.result())) {
-            if (checker.details().get(IN_SHORT) instanceof String words) {
-                paragraph("metrics", words, "");
+            if (checker.details().get(SUMMARY_KEY) instanceof String content) {
+                paragraph("metrics", content, "");
             }
         }
         line("faults", RunDescription.faultCounts(run.faults()), "");
         list(RunDescription.faultFamilies(run.faults()));
         if (run.result() != null && run.result().verdict() == Verdict.VALID) {
-            coverage(Exposures.counted(run.result()));
+            coverage(CoverageChecker.counts(run.result()));
         }
-        RunDescription.concerns(run).forEach(concern -> paragraph("note", concern, ""));
+        RunDescription.caveats(run).forEach(concern -> paragraph("note", concern, ""));
         text.append('\n');
     }
 
     private void load(RunRecord run) {
-        RunFigures figures = RunFigures.of(run.history());
-        long total = figures.all().total();
-        if (total + figures.bookkeeping() == 0) {
+        RunMetrics metrics = RunMetrics.of(run.history());
+        long total = metrics.all().total();
+        if (total + metrics.bookkeeping() == 0) {
             line("load", "No operation was recorded.", "");
             return;
         }
         line(
                 "load",
-                Amounts.count(total, "operation") + " in " + Amounts.duration(figures.span())
-                        + RunDescription.bookkeeping(figures),
+                Formats.count(total, "operation") + " in " + Formats.duration(metrics.span())
+                        + RunDescription.bookkeeping(metrics),
                 "");
-        list(RunDescription.outcomes(figures));
+        list(RunDescription.outcomes(metrics));
         if (total == 0) {
             return;
         }
-        AvailabilityFigures availability = AvailabilityFigures.of(run);
+        AvailabilityMetrics availability = AvailabilityMetrics.of(run);
         List<Tables.Gaps> gaps = Tables.Gaps.of(availability);
         if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
             unavailability("max unavailable", gaps, Tables.Gaps::longest); // leave the screen to the violation
@@ -151,11 +151,11 @@ public final class ConsoleSummary {
         }
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("", "ok", "failed", "indeterminate", "p50", "p99", "max unavailable"));
-        if (figures.reads().total() > 0) {
-            rows.add(row("reads", figures.reads(), availability.longestRead()));
+        if (metrics.reads().total() > 0) {
+            rows.add(row("reads", metrics.reads(), availability.longestRead()));
         }
-        if (figures.writes().total() > 0) {
-            rows.add(row("writes", figures.writes(), availability.longestWrite()));
+        if (metrics.writes().total() > 0) {
+            rows.add(row("writes", metrics.writes(), availability.longestWrite()));
         }
         table(rows);
         // This is what a campaign compares with its outage limit.
@@ -173,20 +173,20 @@ public final class ConsoleSummary {
         }
     }
 
-    private static List<String> row(String kind, OperationFigures figures, @Nullable Double unavailableMillis) {
+    private static List<String> row(String kind, OperationMetrics metrics, @Nullable Double unavailableMillis) {
         return List.of(
                 kind,
-                Amounts.count(figures.ok()),
-                Amounts.count(figures.refused() + figures.unserved()),
-                Amounts.count(figures.info()),
-                figures.ok() == 0 ? "–" : Amounts.duration(figures.p50()),
-                figures.ok() == 0 ? "–" : Amounts.duration(figures.p99()),
-                Amounts.millis(unavailableMillis));
+                Formats.count(metrics.ok()),
+                Formats.count(metrics.preconditionFailed() + metrics.unavailable()),
+                Formats.count(metrics.info()),
+                metrics.ok() == 0 ? "–" : Formats.duration(metrics.p50()),
+                metrics.ok() == 0 ? "–" : Formats.duration(metrics.p99()),
+                Formats.millis(unavailableMillis));
     }
 
     private void errors(UnexpectedErrors errors) {
         if (errors.total() > 0) {
-            line("errors", Amounts.count(errors.total()) + " unexpected", "");
+            line("errors", Formats.count(errors.total()) + " unexpected", "");
             // Not wrapped, so that a message can be searched for.
             errors.groups().forEach(error -> line("", RunDescription.error(error), ""));
             long hidden = errors.total()
@@ -194,7 +194,7 @@ public final class ConsoleSummary {
                             .mapToLong(UnexpectedErrors.Group::count)
                             .sum();
             if (hidden > 0) {
-                line("", "and " + Amounts.count(hidden) + " more in history.jsonl", "");
+                line("", "and " + Formats.count(hidden) + " more in history.jsonl", "");
             }
         }
     }
@@ -206,7 +206,7 @@ public final class ConsoleSummary {
         List<Map.Entry<String, String>> rows = new ArrayList<>();
         counts.forEach((item, count) -> {
             if (count != null && count > 0) {
-                rows.add(Map.entry(Amounts.count(count), item.label(count)));
+                rows.add(Map.entry(Formats.count(count), item.label(count)));
             }
         });
         line("covered", rows.size() + " of " + counts.size() + " failure conditions", "");
@@ -216,7 +216,7 @@ public final class ConsoleSummary {
         if (shown.size() < rows.size()) {
             line("", "and " + (rows.size() - shown.size()) + " more in the report", "");
         }
-        Exposures.gaps(counts).forEach(gap -> paragraph("", gap, ""));
+        CoverageChecker.gaps(counts).forEach(gap -> paragraph("", gap, ""));
     }
 
     /** Prints rows with the first column aligned left and the others aligned right. */
@@ -255,7 +255,7 @@ public final class ConsoleSummary {
         }
     }
 
-    private void next(RunInfo info, String directory) {
+    private void nextSteps(RunInfo info, String directory) {
         command("report", directory + "/report.html");
         if (!info.commandLine().isEmpty()) {
             command("repeat", CommandLine.of(info.commandLine()));
@@ -265,42 +265,42 @@ public final class ConsoleSummary {
     }
 
     /** Prints a label, followed by text that is wrapped in its own column. */
-    private void paragraph(String name, String words, String mark) {
+    private void paragraph(String name, String content, String style) {
         StringBuilder line = new StringBuilder();
         String before = name;
-        for (String word : CommandLine.unbreakableParts(printable(words))) {
+        for (String word : CommandLine.unbreakableParts(printable(content))) {
             if (INDENT + line.length() + word.length() > WIDTH && line.length() > 0) {
-                line(before, line, mark);
+                line(before, line, style);
                 before = "";
                 line.setLength(0);
             }
             line.append(word).append(' ');
         }
-        line(before, line, mark);
+        line(before, line, style);
     }
 
-    private void line(String name, CharSequence words, String mark) {
+    private void line(String name, CharSequence content, String style) {
         text.append(pad(name))
-                .append(marked(mark, words.toString().stripTrailing()))
+                .append(styled(style, content.toString().stripTrailing()))
                 .append('\n');
     }
 
     /** Prints a command without wrapping, so that it can be copied. */
     private void command(String name, String command) {
-        text.append(pad(name)).append(marked(BOLD, printable(command))).append('\n');
+        text.append(pad(name)).append(styled(BOLD, printable(command))).append('\n');
     }
 
     private static String pad(String name) {
         return name + " ".repeat(INDENT - name.length());
     }
 
-    private String marked(String mark, String words) {
-        return colours && !mark.isEmpty() ? mark + words + RESET : words;
+    private String styled(String style, String content) {
+        return colours && !style.isEmpty() ? style + content + RESET : content;
     }
 
     /** Removes control characters: text from a tested system must not move the cursor or change colours. */
-    private static String printable(String words) {
-        return words.replaceAll("\\s+", " ").replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
+    private static String printable(String content) {
+        return content.replaceAll("\\s+", " ").replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
     }
 
     private static String colour(String verdict) {

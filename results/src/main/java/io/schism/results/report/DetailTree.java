@@ -1,6 +1,6 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param lines the rows of a table
  */
 record DetailTree(String text, List<Branch> branches, List<String> head, List<List<String>> lines) {
-    private static final int MOST_LINES = 200;
-    private static final int DEEPEST = 6;
+    private static final int MAX_ROWS = 200;
+    private static final int MAX_DEPTH = 6;
     private static final Pattern UNIT = Pattern.compile("(?<=.)(Nanos|Millis|Ms|[-_](nanos|millis|ms))$");
 
     /** A member of an object. */
@@ -44,51 +44,52 @@ record DetailTree(String text, List<Branch> branches, List<String> head, List<Li
     }
 
     private static DetailTree tree(@Nullable Object value, String name, int depth) {
-        if (value instanceof Map<?, ?> map && !map.isEmpty() && depth < DEEPEST) {
+        if (value instanceof Map<?, ?> map && !map.isEmpty() && depth < MAX_DEPTH) {
             List<Branch> branches = new ArrayList<>();
             map.forEach((key, member) ->
-                    branches.add(new Branch(words(String.valueOf(key)), tree(member, key + unit(name), depth + 1))));
+                    branches.add(new Branch(label(String.valueOf(key)), tree(member, key + unit(name), depth + 1))));
             return new DetailTree("", branches, List.of(), List.of());
         }
         if (value instanceof List<?> list && !list.isEmpty() && list.stream().allMatch(Map.class::isInstance)) {
             return table(list);
         }
-        return new DetailTree(simple(name, value), List.of(), List.of(), List.of());
+        return new DetailTree(formatScalar(name, value), List.of(), List.of(), List.of());
     }
 
     private static DetailTree table(List<?> objects) {
         Set<String> names = new LinkedHashSet<>();
         objects.forEach(object -> ((Map<?, ?>) object).keySet().forEach(key -> names.add(String.valueOf(key))));
         List<List<String>> lines = new ArrayList<>();
-        for (Object object : objects.subList(0, Math.min(MOST_LINES, objects.size()))) {
+        for (Object object : objects.subList(0, Math.min(MAX_ROWS, objects.size()))) {
             lines.add(names.stream()
-                    .map(name ->
-                            ((Map<?, ?>) object).containsKey(name) ? simple(name, ((Map<?, ?>) object).get(name)) : "")
+                    .map(name -> ((Map<?, ?>) object).containsKey(name)
+                            ? formatScalar(name, ((Map<?, ?>) object).get(name))
+                            : "")
                     .toList());
         }
         return new DetailTree(
-                "", List.of(), names.stream().map(DetailTree::words).toList(), lines);
+                "", List.of(), names.stream().map(DetailTree::label).toList(), lines);
     }
 
-    private static String simple(String name, @Nullable Object value) {
+    private static String formatScalar(String name, @Nullable Object value) {
         if (value instanceof Number number && (name.endsWith("Nanos") || name.endsWith("nanos"))) {
-            return Amounts.duration(number.longValue());
+            return Formats.duration(number.longValue());
         }
         if (value instanceof Number number && name.matches(".*([Mm]illis|Ms|[-_]ms)")) {
-            return Amounts.duration(Math.round(number.doubleValue() * 1e6));
+            return Formats.duration(Math.round(number.doubleValue() * 1e6));
         }
         if (value instanceof String text) {
-            return OperationText.cut(text);
+            return OperationText.truncate(text);
         }
         if (value instanceof Long number) {
-            return Amounts.count(number);
+            return Formats.count(number);
         }
         if (value instanceof Double number) {
             return String.format(Locale.ROOT, "%,.3f", number).replaceAll("\\.?0+$", "");
         }
         if (value instanceof List<?> list
                 && list.stream().noneMatch(element -> element instanceof List || element instanceof Map)) {
-            return list.stream().limit(MOST_LINES).map(OperationText::value).collect(Collectors.joining(", "));
+            return list.stream().limit(MAX_ROWS).map(OperationText::value).collect(Collectors.joining(", "));
         }
         return OperationText.value(value);
     }
@@ -100,7 +101,7 @@ record DetailTree(String text, List<Branch> branches, List<String> head, List<Li
     }
 
     /** Converts a key to a label: {@code longestOutageNanos} → {@code longest outage}. */
-    private static String words(String name) {
+    private static String label(String name) {
         return UNIT.matcher(name)
                 .replaceFirst("")
                 .replaceAll("(?<=[a-z0-9])(?=[A-Z])", " ")

@@ -1,10 +1,10 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
-import io.schism.results.figures.OperationFigures;
-import io.schism.results.figures.RunFigures;
+import io.schism.results.metrics.OperationMetrics;
+import io.schism.results.metrics.RunMetrics;
 import io.schism.results.page.Page;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * out.html}.
  */
 public final class EvidencePage {
-    private static final int MOST_AROUND = 1000;
+    private static final int MAX_SURROUNDING_CALLS = 1000;
 
     private EvidencePage() {}
 
@@ -27,19 +27,20 @@ public final class EvidencePage {
      * @param command the command that repeats the check, split into arguments; may be empty
      */
     public static String html(String name, History history, CheckResult result, List<String> command) {
-        EvidenceSections evidence =
-                EvidenceSections.of(result, new EvidenceSection.Context(history, List.of(), null, MOST_AROUND));
-        RunFigures figures = RunFigures.of(history);
-        OperationFigures all = figures.all();
+        EvidenceSections evidence = EvidenceSections.of(
+                result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
+        RunMetrics figures = RunMetrics.of(history);
+        OperationMetrics all = figures.all();
         Model model = new Model(
                 Headline.of(result),
                 name,
-                Amounts.count(all.total(), "operation") + ": " + Amounts.count(all.ok()) + " ok, "
-                        + Amounts.count(all.refused() + all.unserved()) + " failed, " + Amounts.count(all.info())
+                Formats.count(all.total(), "operation") + ": " + Formats.count(all.ok()) + " ok, "
+                        + Formats.count(all.preconditionFailed() + all.unavailable()) + " failed, "
+                        + Formats.count(all.info())
                         + " indeterminate" + RunDescription.bookkeeping(figures),
                 evidence,
                 CheckerSection.of(Headline.checkers(result)),
-                Tables.Figures.of(figures.operations()),
+                Tables.Metrics.of(figures.operations()),
                 CommandLine.of(command));
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("timelines", evidence.drawings());
@@ -54,6 +55,6 @@ public final class EvidencePage {
             String subheading,
             EvidenceSections evidence,
             List<CheckerSection> checkers,
-            List<Tables.Figures> metrics,
+            List<Tables.Metrics> metrics,
             String command) {}
 }

@@ -1,12 +1,12 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import io.schism.results.timeline.EvidenceCalls;
 import io.schism.results.timeline.Linearizations;
 import io.schism.results.timeline.OperationText;
@@ -61,10 +61,10 @@ record EvidenceSection(
         String indices,
         long moment) {
     private static final Pattern ANOMALY_NAME = Pattern.compile("([A-Z][^:.]{1,60}): ");
-    private static final int MOST_CALLS = 300;
-    private static final int MOST_EXPLANATION = 20_000;
-    private static final int MOST_LINES_NAMED = 12;
-    private static final int MOST_STATES = 4;
+    private static final int MAX_CALLS = 300;
+    private static final int MAX_EXPLANATION_LENGTH = 20_000;
+    private static final int MAX_LISTED_INDICES = 12;
+    private static final int MAX_STATES = 4;
 
     /** Returns whether the checker reported other details. */
     boolean hasDetails() {
@@ -86,7 +86,7 @@ record EvidenceSection(
             History history,
             List<FaultWindow> faults,
             @Nullable RunInfo info,
-            int mostAround) {}
+            int maxSurroundingCalls) {}
 
     /** Creates the section and adds its drawings to {@code drawings}, by id. */
     static EvidenceSection of(
@@ -97,7 +97,7 @@ record EvidenceSection(
             Context context,
             Map<String, Object> drawings) {
         List<RecordedCall> calls = EvidenceCalls.of(evidence.operations(), context.history());
-        List<RecordedCall> drawn = calls.subList(Math.max(0, calls.size() - MOST_CALLS), calls.size());
+        List<RecordedCall> drawn = calls.subList(Math.max(0, calls.size() - MAX_CALLS), calls.size());
         Linearizations orders = Linearizations.of(evidence.details());
         Map<Long, String> names = names(evidence);
         List<RecordedCall> core = EvidenceCalls.core(calls, names.keySet());
@@ -106,7 +106,7 @@ record EvidenceSection(
                 "evidence-" + number,
                 Timeline.of(drawn, failing(evidence), names, orders, context.faults(), context.info()),
                 drawings);
-        List<RecordedCall> around = EvidenceCalls.around(core, context.history(), context.mostAround());
+        List<RecordedCall> around = EvidenceCalls.around(core, context.history(), context.maxSurroundingCalls());
         boolean more = around.size() > drawn.size();
         String surroundings = more
                 ? put(
@@ -115,7 +115,7 @@ record EvidenceSection(
                         drawings)
                 : "";
         String svg = evidence.drawing();
-        String image = svg == null ? "" : SvgImage.address(svg).orElse("");
+        String image = svg == null ? "" : SvgImage.dataUri(svg).orElse("");
         return new EvidenceSection(
                 "evidence-section-" + number,
                 collapsed,
@@ -129,7 +129,7 @@ record EvidenceSection(
                 timeline,
                 timelineCaption(evidence, calls.size(), drawn.size()),
                 drawn.stream().map(Tables.Call::of).toList(),
-                drawn.size() < calls.size() ? Amounts.count(calls.size() - drawn.size(), "more operation") : "",
+                drawn.size() < calls.size() ? Formats.count(calls.size() - drawn.size(), "more operation") : "",
                 surroundings,
                 surroundingsCaption(core, around),
                 indices(calls),
@@ -168,9 +168,9 @@ record EvidenceSection(
                         "operationsBefore",
                         "confirmed",
                         "transactions"));
-        if (details.get("lastState") instanceof List<?> states && states.size() > MOST_STATES) {
-            List<Object> shown = new ArrayList<>(states.subList(0, MOST_STATES));
-            shown.add("and " + (states.size() - MOST_STATES) + " more");
+        if (details.get("lastState") instanceof List<?> states && states.size() > MAX_STATES) {
+            List<Object> shown = new ArrayList<>(states.subList(0, MAX_STATES));
+            shown.add("and " + (states.size() - MAX_STATES) + " more");
             details.put("lastState", shown);
         }
         if (details.get("key") == null) {
@@ -197,16 +197,16 @@ record EvidenceSection(
         if (text.equals(evidence.contradiction().strip())) {
             return "";
         }
-        return text.length() <= MOST_EXPLANATION ? text : text.substring(0, MOST_EXPLANATION) + "\n…";
+        return text.length() <= MAX_EXPLANATION_LENGTH ? text : text.substring(0, MAX_EXPLANATION_LENGTH) + "\n…";
     }
 
     private static String timelineCaption(Evidence evidence, int calls, int drawn) {
-        String some = drawn < calls ? " The last " + drawn + " are drawn." : "";
+        String truncationNote = drawn < calls ? " The last " + drawn + " are drawn." : "";
         if (!(evidence.details().get("operationsBefore") instanceof Number all)) {
-            return Amounts.count(calls, "operation") + (calls == 1 ? " is" : " are") + " involved." + some;
+            return Formats.count(calls, "operation") + (calls == 1 ? " is" : " are") + " involved." + truncationNote;
         }
-        return "Counterexample: " + Amounts.count(calls) + " of " + Amounts.count(all.longValue(), "operation")
-                + " up to the violation. This subset is invalid on its own." + some
+        return "Counterexample: " + Formats.count(calls) + " of " + Formats.count(all.longValue(), "operation")
+                + " up to the violation. This subset is invalid on its own." + truncationNote
                 + (Boolean.TRUE.equals(evidence.details().get("confirmed"))
                         ? " A second, simpler search confirms the violation."
                         : "");
@@ -220,7 +220,7 @@ record EvidenceSection(
                 .distinct()
                 .limit(5)
                 .collect(Collectors.joining(", "));
-        return "The " + Amounts.count(around.size()) + " nearest operations" + (keys.isEmpty() ? "" : " on key " + keys)
+        return "The " + Formats.count(around.size()) + " nearest operations" + (keys.isEmpty() ? "" : " on key " + keys)
                 + "; the evidence is marked.";
     }
 
@@ -232,7 +232,7 @@ record EvidenceSection(
                 indices.add(String.valueOf(call.completion().index()));
             }
         }
-        boolean all = indices.size() <= MOST_LINES_NAMED;
-        return String.join(", ", all ? indices : indices.subList(0, MOST_LINES_NAMED)) + (all ? "" : ", …");
+        boolean all = indices.size() <= MAX_LISTED_INDICES;
+        return String.join(", ", all ? indices : indices.subList(0, MAX_LISTED_INDICES)) + (all ? "" : ", …");
     }
 }

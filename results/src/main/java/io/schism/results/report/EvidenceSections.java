@@ -1,8 +1,8 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param drawings the timeline data, by id
  */
 record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Object> drawings) {
-    private static final int MOST = 12;
-    private static final int MOST_OF_ONE_KIND = 3;
-    private static final int MOST_IMAGES = 700_000;
+    private static final int MAX_SECTIONS = 12;
+    private static final int MAX_PER_ANOMALY = 3;
+    private static final int MAX_IMAGE_BYTES = 700_000;
 
     /** Returns whether there is any evidence to show. */
     boolean any() {
@@ -27,7 +27,7 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
     }
 
     /** Returns the times of the violations, in nanoseconds since the start of the run. */
-    List<Long> moments() {
+    List<Long> violationTimes() {
         return sections.stream()
                 .map(EvidenceSection::moment)
                 .filter(moment -> moment >= 0)
@@ -42,12 +42,12 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
         Map<String, Integer> shown = new LinkedHashMap<>();
         int images = 0;
         long omitted = 0;
-        for (Found found : found(Headline.checkers(result))) {
+        for (CheckerEvidence found : found(Headline.checkers(result))) {
             String kind = found.checker().checker() + "/" + found.evidence().title();
             int before = shown.merge(kind, 1, Integer::sum);
             String drawing = found.evidence().drawing();
             int size = drawing == null ? 0 : drawing.length() / 3 * 4;
-            if (sections.size() >= MOST || before > MOST_OF_ONE_KIND || images + size > MOST_IMAGES) {
+            if (sections.size() >= MAX_SECTIONS || before > MAX_PER_ANOMALY || images + size > MAX_IMAGE_BYTES) {
                 omitted++;
                 continue;
             }
@@ -59,21 +59,21 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
             sections.add(EvidenceSection.of(
                     sections.size() + 1, collapsed, found.checker(), found.evidence(), context, drawings));
         }
-        String words = omitted == 0
+        String note = omitted == 0
                 ? ""
-                : Amounts.count(omitted, "more piece") + " of evidence " + (omitted == 1 ? "is" : "are")
+                : Formats.count(omitted, "more piece") + " of evidence " + (omitted == 1 ? "is" : "are")
                         + " not shown; see verdict.json.";
-        return new EvidenceSections(sections, words, drawings);
+        return new EvidenceSections(sections, note, drawings);
     }
 
-    private static List<Found> found(List<CheckResult> results) {
-        List<Found> found = new ArrayList<>();
+    private static List<CheckerEvidence> found(List<CheckResult> results) {
+        List<CheckerEvidence> found = new ArrayList<>();
         for (CheckResult result : results) {
-            result.evidence().forEach(evidence -> found.add(new Found(result, evidence)));
+            result.evidence().forEach(evidence -> found.add(new CheckerEvidence(result, evidence)));
             found.addAll(found(result.parts()));
         }
         return found;
     }
 
-    private record Found(CheckResult checker, Evidence evidence) {}
+    private record CheckerEvidence(CheckResult checker, Evidence evidence) {}
 }

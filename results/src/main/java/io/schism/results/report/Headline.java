@@ -1,10 +1,10 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.results.figures.OperationFigures;
-import io.schism.results.figures.RunFigures;
+import io.schism.results.metrics.OperationMetrics;
+import io.schism.results.metrics.RunMetrics;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Headline(String verdict, String glyph, String meaning, String reason) {
     /** A valid verdict is weak if fewer than one in this many operations was served. */
-    private static final int FEW = 4;
+    private static final int SERVED_DIVISOR = 4;
 
     /** A valid verdict is also weak if one outage lasted at least the run's duration divided by this. */
-    private static final int LONG = 3;
+    private static final int OUTAGE_DIVISOR = 3;
 
     static Headline of(@Nullable CheckResult result) {
         if (result == null) {
@@ -31,24 +31,27 @@ public record Headline(String verdict, String glyph, String meaning, String reas
                     "unknown", "?", meaning(Verdict.UNKNOWN), "the run ended before its history was checked");
         }
         return new Headline(
-                result.verdict().word(),
+                result.verdict().id(),
                 glyph(result.verdict()),
                 meaning(result.verdict()) + (result.verdict() == Verdict.INVALID ? extent(checkers(result)) + "." : ""),
                 result.reason());
     }
 
     /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */
-    Headline warned(RunFigures figures, @Nullable Double longestGapMillis) {
-        OperationFigures all = figures.all();
-        long served = all.ok() + all.refused();
+    Headline withWeaknessWarning(RunMetrics metrics, @Nullable Double longestGapMillis) {
+        OperationMetrics all = metrics.all();
+        long served = all.ok() + all.preconditionFailed();
         double gap = longestGapMillis == null ? 0 : longestGapMillis * 1e6;
-        if (!verdict.equals(Verdict.VALID.word()) || (served * FEW >= all.total() && gap * LONG < figures.span())) {
+        if (!verdict.equals(Verdict.VALID.id())
+                || (served * SERVED_DIVISOR >= all.total() && gap * OUTAGE_DIVISOR < metrics.span())) {
             return this;
         }
-        String words = " The evidence is weak, however: nodes served " + Amounts.count(served) + " of "
-                + Amounts.count(all.total(), "operation")
-                + (gap * LONG < figures.span() ? "." : ", and none for " + Amounts.duration((long) gap) + ".");
-        return new Headline(verdict, glyph, meaning + words, reason);
+        String warning = " The evidence is weak, however: nodes served " + Formats.count(served) + " of "
+                + Formats.count(all.total(), "operation")
+                + (gap * OUTAGE_DIVISOR < metrics.span()
+                        ? "."
+                        : ", and none for " + Formats.duration((long) gap) + ".");
+        return new Headline(verdict, glyph, meaning + warning, reason);
     }
 
     /** Returns the results of the individual checkers. */
@@ -78,26 +81,28 @@ public record Headline(String verdict, String glyph, String meaning, String reas
 
     /** Describes the extent of the first invalid checker's violations: {@code  in 10 of 36 keys, first at 19.700 s}. */
     private static String extent(List<CheckResult> checkers) {
-        CheckResult convicting = checkers.stream()
+        CheckResult firstInvalid = checkers.stream()
                 .filter(checker -> checker.verdict() == Verdict.INVALID)
                 .findFirst()
                 .orElseThrow();
-        Map<String, @Nullable Object> details = convicting.details();
-        OptionalLong first = convicting.contradictedAt();
-        String at = first.isEmpty() ? "" : "at " + Amounts.moment(first.getAsLong());
-        String often = "";
-        if (details.get("invalidKeyCount") instanceof Long wrong
+        Map<String, @Nullable Object> details = firstInvalid.details();
+        OptionalLong first = firstInvalid.firstViolationTime();
+        String at = first.isEmpty() ? "" : "at " + Formats.timestamp(first.getAsLong());
+        String frequency = "";
+        if (details.get("invalidKeyCount") instanceof Long invalidKeys
                 && details.get("keys") instanceof Long keys
                 && keys > 1) {
-            often = " in " + wrong + " of " + Amounts.count(keys, "key");
+            frequency = " in " + invalidKeys + " of " + Formats.count(keys, "key");
         } else if (details.get("anomalies") instanceof Map<?, ?> anomalies) {
             long violations = anomalies.values().stream()
                     .mapToLong(count -> count instanceof Long many ? many : 1)
                     .sum();
-            often = violations > 1 ? " " + Amounts.count(violations) + " times" : "";
+            frequency = violations > 1 ? " " + Formats.count(violations) + " times" : "";
         }
         // The evidence is a sample of the violations, so it may not include the earliest.
-        String which = often.isEmpty() ? " " : details.containsKey(CheckResult.FIRST) ? ", first " : ", for example ";
-        return often + (at.isEmpty() ? "" : which + at);
+        String connector = frequency.isEmpty()
+                ? " "
+                : details.containsKey(CheckResult.FIRST_VIOLATION_NANOS) ? ", first " : ", for example ";
+        return frequency + (at.isEmpty() ? "" : connector + at);
     }
 }

@@ -35,7 +35,7 @@ public final class JunitXml {
             return verdict == Verdict.INVALID;
         }
 
-        private boolean broken() {
+        private boolean errored() {
             return verdict == null || verdict == Verdict.UNKNOWN;
         }
     }
@@ -53,11 +53,11 @@ public final class JunitXml {
             xml.writeAttribute(
                     "failures", count(cases.stream().filter(Case::failed).count()));
             xml.writeAttribute(
-                    "errors", count(cases.stream().filter(Case::broken).count()));
+                    "errors", count(cases.stream().filter(Case::errored).count()));
             xml.writeAttribute("skipped", "0");
             xml.writeAttribute("time", seconds(cases.stream().map(Case::time).reduce(Duration.ZERO, Duration::plus)));
-            for (Case one : cases) {
-                write(xml, one);
+            for (Case testCase : cases) {
+                write(xml, testCase);
             }
             xml.writeCharacters("\n");
             xml.writeEndElement();
@@ -69,22 +69,22 @@ public final class JunitXml {
         return text + "\n";
     }
 
-    private static void write(XMLStreamWriter xml, Case one) throws XMLStreamException {
+    private static void write(XMLStreamWriter xml, Case testCase) throws XMLStreamException {
         xml.writeCharacters("\n  ");
         xml.writeStartElement("testcase");
-        xml.writeAttribute("classname", clean(one.group()));
-        xml.writeAttribute("name", clean(one.name()));
-        xml.writeAttribute("time", seconds(one.time()));
-        if (one.failed() || one.broken()) {
-            Verdict verdict = one.verdict();
-            xml.writeStartElement(one.failed() ? "failure" : "error");
-            xml.writeAttribute("type", verdict == null ? "crashed" : verdict.word());
-            xml.writeAttribute("message", clean(one.reason()));
-            xml.writeCharacters(clean(one.text()));
+        xml.writeAttribute("classname", clean(testCase.group()));
+        xml.writeAttribute("name", clean(testCase.name()));
+        xml.writeAttribute("time", seconds(testCase.time()));
+        if (testCase.failed() || testCase.errored()) {
+            Verdict verdict = testCase.verdict();
+            xml.writeStartElement(testCase.failed() ? "failure" : "error");
+            xml.writeAttribute("type", verdict == null ? "crashed" : verdict.id());
+            xml.writeAttribute("message", clean(testCase.reason()));
+            xml.writeCharacters(clean(testCase.text()));
             xml.writeEndElement();
         } else {
             xml.writeStartElement("system-out");
-            xml.writeCharacters(clean(one.text()));
+            xml.writeCharacters(clean(testCase.text()));
             xml.writeEndElement();
         }
         xml.writeEndElement();

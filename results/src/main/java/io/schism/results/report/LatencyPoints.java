@@ -1,6 +1,6 @@
 package io.schism.results.report;
 
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,9 +13,9 @@ import java.util.TreeSet;
  */
 final class LatencyPoints {
     /** The maximum number of points per outcome. */
-    static final int MOST = 4000;
+    static final int MAX_POINTS = 4000;
 
-    private static final int PER_STRETCH = 4;
+    private static final int POINTS_PER_BUCKET = 4;
 
     private LatencyPoints() {}
 
@@ -24,7 +24,7 @@ final class LatencyPoints {
      * process.
      */
     static long[] of(List<RecordedCall> calls, List<String> functions) {
-        List<RecordedCall> kept = thin(calls);
+        List<RecordedCall> kept = sample(calls);
         long[] points = new long[kept.size() * 4];
         for (int i = 0; i < kept.size(); i++) {
             RecordedCall call = kept.get(i);
@@ -36,32 +36,32 @@ final class LatencyPoints {
         return points;
     }
 
-    private static List<RecordedCall> thin(List<RecordedCall> calls) {
-        if (calls.size() <= MOST) {
+    private static List<RecordedCall> sample(List<RecordedCall> calls) {
+        if (calls.size() <= MAX_POINTS) {
             return calls;
         }
         List<RecordedCall> ordered = new ArrayList<>(calls);
         ordered.sort(Comparator.comparingLong(ChartData::completed));
-        List<RecordedCall> kept = new ArrayList<>(MOST);
-        int stretches = MOST / PER_STRETCH;
-        for (int i = 0; i < stretches; i++) {
-            int from = (int) ((long) ordered.size() * i / stretches);
-            int to = (int) ((long) ordered.size() * (i + 1) / stretches);
-            keepSome(ordered, from, to, kept);
+        List<RecordedCall> kept = new ArrayList<>(MAX_POINTS);
+        int buckets = MAX_POINTS / POINTS_PER_BUCKET;
+        for (int i = 0; i < buckets; i++) {
+            int from = (int) ((long) ordered.size() * i / buckets);
+            int to = (int) ((long) ordered.size() * (i + 1) / buckets);
+            sampleBucket(ordered, from, to, kept);
         }
         return kept;
     }
 
-    private static void keepSome(List<RecordedCall> ordered, int from, int to, List<RecordedCall> kept) {
+    private static void sampleBucket(List<RecordedCall> ordered, int from, int to, List<RecordedCall> kept) {
         int slowest = from;
         int fastest = from;
         for (int i = from; i < to; i++) {
             slowest = ordered.get(i).latency() > ordered.get(slowest).latency() ? i : slowest;
             fastest = ordered.get(i).latency() < ordered.get(fastest).latency() ? i : fastest;
         }
-        Set<Integer> places = new TreeSet<>(List.of(from, (from + to) / 2, slowest, fastest).stream()
+        Set<Integer> indices = new TreeSet<>(List.of(from, (from + to) / 2, slowest, fastest).stream()
                 .distinct()
                 .toList());
-        places.forEach(place -> kept.add(ordered.get(place)));
+        indices.forEach(index -> kept.add(ordered.get(index)));
     }
 }

@@ -1,18 +1,18 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.RunDiagram;
-import io.schism.results.figures.AvailabilityFigures;
-import io.schism.results.figures.ErrorFigures;
-import io.schism.results.figures.RecordedCall;
-import io.schism.results.figures.RunFigures;
-import io.schism.results.figures.Serving;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.ErrorMetrics;
+import io.schism.results.metrics.NodeRecovery;
+import io.schism.results.metrics.RecordedCall;
+import io.schism.results.metrics.RunMetrics;
 import io.schism.results.page.Page;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Renders {@code report.html}, a self-contained page about one run. */
 public final class Report {
-    private static final int MOST_AROUND = 80;
+    private static final int MAX_SURROUNDING_CALLS = 80;
     private static final DateTimeFormatter WALL_CLOCK = DateTimeFormatter.ofPattern(
                     "d MMMM yyyy HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -42,30 +42,30 @@ public final class Report {
      */
     public static String html(RunRecord run, String directory) {
         RunInfo info = run.info();
-        RunFigures figures = RunFigures.of(run.history());
-        AvailabilityFigures availability = AvailabilityFigures.of(run);
+        RunMetrics figures = RunMetrics.of(run.history());
+        AvailabilityMetrics availability = AvailabilityMetrics.of(run);
         List<RecordedCall> calls = RecordedCall.of(run.history());
         ChartData charts = new ChartData(calls, info);
-        Serving serving = new Serving(run);
+        NodeRecovery serving = new NodeRecovery(run);
         EvidenceSections evidence = EvidenceSections.of(
-                run.result(), new EvidenceSection.Context(run.history(), run.faults(), info, MOST_AROUND));
+                run.result(), new EvidenceSection.Context(run.history(), run.faults(), info, MAX_SURROUNDING_CALLS));
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Model model = new Model(
-                Headline.of(run.result()).warned(figures, availability.longestGap()),
+                Headline.of(run.result()).withWeaknessWarning(figures, availability.longestGap()),
                 cluster,
                 info.workload() + " on " + info.system(),
                 subheading(info),
                 RunDescription.of(run, figures),
                 evidence,
                 !charts.empty(),
-                Amounts.duration(charts.interval()),
+                Formats.duration(charts.interval()),
                 charts.sampled(),
                 info.concurrency() > 0 && !info.nodes().isEmpty(),
                 run.faults().stream()
                         .map(fault -> Tables.Fault.of(fault, availability, serving))
                         .toList(),
-                Tables.Figures.of(figures.operations()),
-                Tables.Errors.of(ErrorFigures.of(calls, info)),
+                Tables.Metrics.of(figures.operations()),
+                Tables.Errors.of(ErrorMetrics.of(calls, info)),
                 info.concurrency() > 0 ? info.nodes() : List.of(),
                 Tables.Gaps.of(availability),
                 Tables.Outage.of(availability),
@@ -75,10 +75,10 @@ public final class Report {
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
                         .toList(),
                 CommandLine.of(info.commandLine()),
-                "./schism check " + CommandLine.of(List.of(directory)) + moreTime(run.result()));
+                "./schism check " + CommandLine.of(List.of(directory)) + budgetOption(run.result()));
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("timelines", evidence.drawings());
-        data.put("axis", Map.of("end", end(run), "marks", evidence.moments()));
+        data.put("axis", Map.of("end", end(run), "marks", evidence.violationTimes()));
         data.put("cluster", cluster.empty() ? null : cluster.json());
         data.put(
                 "charts",
@@ -110,7 +110,7 @@ public final class Report {
     }
 
     /** Suggests a larger budget for an unknown verdict, since the checker may have run out of time. */
-    private static String moreTime(@Nullable CheckResult result) {
+    private static String budgetOption(@Nullable CheckResult result) {
         return result != null && result.verdict() == Verdict.UNKNOWN ? " --budget 10m" : "";
     }
 
@@ -136,7 +136,7 @@ public final class Report {
             String sampled,
             boolean nodeChart,
             List<Tables.Fault> faults,
-            List<Tables.Figures> metrics,
+            List<Tables.Metrics> metrics,
             List<Tables.Errors> errors,
             List<String> nodes,
             List<Tables.Gaps> gaps,

@@ -1,15 +1,15 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.cluster.Exposures;
-import io.schism.results.figures.AvailabilityFigures;
-import io.schism.results.figures.OperationFigures;
-import io.schism.results.figures.RunFigures;
+import io.schism.results.cluster.CoverageChecker;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.OperationMetrics;
+import io.schism.results.metrics.RunMetrics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,24 +22,24 @@ import java.util.stream.Collectors;
 final class RunDescription {
     private RunDescription() {}
 
-    static List<String> of(RunRecord run, RunFigures figures) {
+    static List<String> of(RunRecord run, RunMetrics metrics) {
         List<String> sentences = new ArrayList<>();
-        sentences.add(load(run.info(), figures));
+        sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
-        outage(run, figures).ifPresent(sentences::add);
+        outage(run, metrics).ifPresent(sentences::add);
         UnexpectedErrors.in(run.history())
                 .groups()
                 .forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
-        Exposures.in(run.result()).ifPresent(tried -> sentences.add("Coverage: " + tried + "."));
-        sentences.addAll(concerns(run));
+        CoverageChecker.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
+        sentences.addAll(caveats(run));
         return sentences;
     }
 
     /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */
-    static List<String> concerns(RunRecord run) {
+    static List<String> caveats(RunRecord run) {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()
-                .filter(fault -> fault.begun() != null && !fault.proven())
+                .filter(fault -> fault.begun() != null && !fault.verified())
                 .map(fault -> "Fault " + fault.id() + " (" + fault.name()
                         + ") was not verified, so it does not count"
                         + (fault.evidence().isEmpty() ? "." : ": " + fault.evidence() + "."))
@@ -53,70 +53,70 @@ final class RunDescription {
         }
         Optional.ofNullable(run.result())
                 .flatMap(Liveness::coverageGap)
-                .map(RunDescription::sentence)
+                .map(RunDescription::asSentence)
                 .ifPresent(sentences::add);
-        run.notes().stream().map(RunDescription::sentence).forEach(sentences::add);
+        run.notes().stream().map(RunDescription::asSentence).forEach(sentences::add);
         return sentences;
     }
 
-    private static String load(RunInfo info, RunFigures figures) {
-        OperationFigures all = figures.all();
+    private static String load(RunInfo info, RunMetrics metrics) {
+        OperationMetrics all = metrics.all();
         String where = info.nodes().isEmpty()
                 ? ""
-                : " against " + Amounts.count(info.nodes().size(), "node") + " of " + info.system() + " ("
+                : " against " + Formats.count(info.nodes().size(), "node") + " of " + info.system() + " ("
                         + info.environment() + ")";
-        if (all.total() + figures.bookkeeping() == 0) {
+        if (all.total() + metrics.bookkeeping() == 0) {
             return "No operation was recorded" + where + ", so there was nothing to check.";
         }
         String clients = info.concurrency() == 0
                 ? ""
-                : ", by " + Amounts.count(info.concurrency())
+                : ", by " + Formats.count(info.concurrency())
                         + (info.concurrency() == 1 ? " process" : " concurrent processes");
-        return Amounts.count(all.total(), "operation") + where + " in " + Amounts.duration(figures.span()) + clients
-                + ": " + String.join(", ", outcomes(figures)) + bookkeeping(figures) + ".";
+        return Formats.count(all.total(), "operation") + where + " in " + Formats.duration(metrics.span()) + clients
+                + ": " + String.join(", ", outcomes(metrics)) + bookkeeping(metrics) + ".";
     }
 
     /** Returns {@code 2,330 ok (76/s)}, {@code 1,100 failed (593 precondition, 507 unavailable)} and so on. */
-    static List<String> outcomes(RunFigures figures) {
-        OperationFigures all = figures.all();
+    static List<String> outcomes(RunMetrics metrics) {
+        OperationMetrics all = metrics.all();
         List<String> causes = new ArrayList<>();
-        if (all.refused() > 0) {
-            causes.add(Amounts.count(all.refused()) + " precondition");
+        if (all.preconditionFailed() > 0) {
+            causes.add(Formats.count(all.preconditionFailed()) + " precondition");
         }
-        if (all.unserved() > 0) {
-            causes.add(Amounts.count(all.unserved()) + " unavailable");
+        if (all.unavailable() > 0) {
+            causes.add(Formats.count(all.unavailable()) + " unavailable");
         }
         return List.of(
-                Amounts.count(all.ok()) + " ok (" + Amounts.rate(figures.okPerSecond()) + ")",
-                Amounts.count(all.refused() + all.unserved()) + " failed"
+                Formats.count(all.ok()) + " ok (" + Formats.rate(metrics.okPerSecond()) + ")",
+                Formats.count(all.preconditionFailed() + all.unavailable()) + " failed"
                         + (causes.isEmpty() ? "" : " (" + String.join(", ", causes) + ")"),
-                Amounts.count(all.info()) + " indeterminate");
+                Formats.count(all.info()) + " indeterminate");
     }
 
     /** Returns a suffix that counts the operations excluded from the totals; empty if there are none. */
-    static String bookkeeping(RunFigures figures) {
-        return figures.bookkeeping() == 0
+    static String bookkeeping(RunMetrics metrics) {
+        return metrics.bookkeeping() == 0
                 ? ""
-                : ", plus " + Amounts.count(figures.bookkeeping(), "bookkeeping operation");
+                : ", plus " + Formats.count(metrics.bookkeeping(), "bookkeeping operation");
     }
 
     /** Returns {@code 17 × channel closed (20.100 s to 20.300 s)}. */
     static String error(UnexpectedErrors.Group error) {
         String when = error.count() == 1
-                ? "at " + Amounts.moment(error.first())
-                : Amounts.moment(error.first()) + " to " + Amounts.moment(error.last());
-        return Amounts.count(error.count()) + " × " + error.message() + " (" + when + ")";
+                ? "at " + Formats.timestamp(error.first())
+                : Formats.timestamp(error.first()) + " to " + Formats.timestamp(error.last());
+        return Formats.count(error.count()) + " × " + error.message() + " (" + when + ")";
     }
 
     /** Returns {@code 3 injected, 3 verified, 2 healed}. */
     static String faultCounts(List<FaultWindow> faults) {
         List<FaultWindow> begun = begun(faults);
         if (begun.isEmpty()) {
-            return "none injected" + (faults.isEmpty() ? "" : ", " + Amounts.count(faults.size()) + " planned");
+            return "none injected" + (faults.isEmpty() ? "" : ", " + Formats.count(faults.size()) + " planned");
         }
-        return Amounts.count(begun.size()) + " injected, "
-                + Amounts.count(begun.stream().filter(FaultWindow::proven).count()) + " verified, "
-                + Amounts.count(
+        return Formats.count(begun.size()) + " injected, "
+                + Formats.count(begun.stream().filter(FaultWindow::verified).count()) + " verified, "
+                + Formats.count(
                         begun.stream().filter(fault -> fault.healed() != null).count()) + " healed";
     }
 
@@ -139,18 +139,18 @@ final class RunDescription {
                 + ".";
     }
 
-    private static Optional<String> outage(RunRecord run, RunFigures figures) {
-        if (figures.all().total() == 0) {
+    private static Optional<String> outage(RunRecord run, RunMetrics metrics) {
+        if (metrics.all().total() == 0) {
             return Optional.empty();
         }
-        if (figures.all().ok() == 0) {
+        if (metrics.all().ok() == 0) {
             return Optional.of("No operation succeeded.");
         }
-        return Optional.of(sentence(AvailabilityFigures.of(run).sentence()));
+        return Optional.of(asSentence(AvailabilityMetrics.of(run).summary()));
     }
 
-    private static String sentence(String words) {
-        String text = words.strip();
+    private static String asSentence(String phrase) {
+        String text = phrase.strip();
         if (text.isEmpty()) {
             return text;
         }

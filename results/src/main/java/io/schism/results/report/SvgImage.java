@@ -19,13 +19,13 @@ import org.xml.sax.helpers.DefaultHandler;
  * inlined, because browsers run no scripts and load no resources in images.
  */
 public final class SvgImage {
-    private static final int LARGEST = 300_000;
+    private static final int MAX_LENGTH = 300_000;
 
     private SvgImage() {}
 
     /** Returns the image as a data URI; empty if the SVG is malformed or too large. */
-    public static Optional<String> address(String svg) {
-        if (svg.length() > LARGEST || !wellFormed(svg)) {
+    public static Optional<String> dataUri(String svg) {
+        if (svg.length() > MAX_LENGTH || !wellFormed(svg)) {
             return Optional.empty();
         }
         byte[] bytes = svg.getBytes(StandardCharsets.UTF_8);

@@ -1,13 +1,13 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.results.FaultWindow;
-import io.schism.results.figures.AvailabilityFigures;
-import io.schism.results.figures.ErrorFigures;
-import io.schism.results.figures.OperationFigures;
-import io.schism.results.figures.RecordedCall;
-import io.schism.results.figures.Serving;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.ErrorMetrics;
+import io.schism.results.metrics.NodeRecovery;
+import io.schism.results.metrics.OperationMetrics;
+import io.schism.results.metrics.RecordedCall;
 import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,19 +58,19 @@ final class Tables {
                     completion == null ? "" + invocation.index() : invocation.index() + ", " + completion.index(),
                     String.valueOf(invocation.process()),
                     OperationText.withKey(call),
-                    call.ending().word(),
-                    call.ending().words() + error,
+                    call.ending().id(),
+                    call.ending().label() + error,
                     moment(invocation.time()),
                     completion == null ? "never" : moment(completion.time()));
         }
 
         private static String moment(long nanos) {
-            return nanos < 0 ? NONE : Amounts.moment(nanos);
+            return nanos < 0 ? NONE : Formats.timestamp(nanos);
         }
     }
 
     /** The metrics of one operation. */
-    record Figures(
+    record Metrics(
             String f,
             String total,
             String ok,
@@ -81,47 +81,47 @@ final class Tables {
             String p95,
             String p99,
             String max) {
-        static List<Figures> of(List<OperationFigures> figures) {
+        static List<Metrics> of(List<OperationMetrics> figures) {
             return figures.stream()
                     .filter(kind -> kind.total() > 0)
-                    .map(Figures::of)
+                    .map(Metrics::of)
                     .toList();
         }
 
-        private static Figures of(OperationFigures kind) {
-            return new Figures(
+        private static Metrics of(OperationMetrics kind) {
+            return new Metrics(
                     kind.f(),
-                    Amounts.count(kind.total()),
-                    Amounts.count(kind.ok()),
-                    Amounts.count(kind.refused()),
-                    Amounts.count(kind.unserved()),
-                    Amounts.count(kind.info()),
+                    Formats.count(kind.total()),
+                    Formats.count(kind.ok()),
+                    Formats.count(kind.preconditionFailed()),
+                    Formats.count(kind.unavailable()),
+                    Formats.count(kind.info()),
                     latency(kind, kind.p50()),
                     latency(kind, kind.p95()),
                     latency(kind, kind.p99()),
                     latency(kind, kind.max()));
         }
 
-        private static String latency(OperationFigures kind, long nanos) {
-            return kind.max() == 0 ? NONE : Amounts.duration(nanos);
+        private static String latency(OperationMetrics kind, long nanos) {
+            return kind.max() == 0 ? NONE : Formats.duration(nanos);
         }
     }
 
     /** One kind of error; {@code byNode} has a cell per node. */
     record Errors(String kind, String chip, String outcome, List<String> byNode, String total) {
-        private static final int MOST = 15;
+        private static final int MAX_ROWS = 15;
 
-        static List<Errors> of(List<ErrorFigures> errors) {
+        static List<Errors> of(List<ErrorMetrics> errors) {
             return errors.stream()
-                    .limit(MOST)
+                    .limit(MAX_ROWS)
                     .map(error -> new Errors(
-                            error.kind().isEmpty() ? "no error message" : OperationText.cut(error.kind()),
-                            error.ending().word(),
-                            error.ending().words(),
+                            error.kind().isEmpty() ? "no error message" : OperationText.truncate(error.kind()),
+                            error.ending().id(),
+                            error.ending().label(),
                             error.byNode().stream()
-                                    .map(count -> count == 0 ? "" : Amounts.count(count))
+                                    .map(count -> count == 0 ? "" : Formats.count(count))
                                     .toList(),
-                            Amounts.count(error.total())))
+                            Formats.count(error.total())))
                     .toList();
         }
     }
@@ -143,8 +143,8 @@ final class Tables {
             String verification,
             String evidence,
             String problem) {
-        static Fault of(FaultWindow fault, AvailabilityFigures availability, Serving serving) {
-            Optional<AvailabilityFigures.Downtime> cost = availability.faults().stream()
+        static Fault of(FaultWindow fault, AvailabilityMetrics availability, NodeRecovery serving) {
+            Optional<AvailabilityMetrics.Downtime> downtime = availability.faults().stream()
                     .filter(each -> each.id() == fault.id())
                     .findFirst();
             Long begun = fault.begun();
@@ -155,44 +155,44 @@ final class Tables {
                     moment(fault.planned()),
                     moment(begun),
                     begun != null && healed == null ? "never" : moment(healed),
-                    begun == null || healed == null ? NONE : Amounts.duration(healed - begun),
-                    Amounts.millis(fault.injectionMillis()),
-                    cost.map(each -> Amounts.millis(each.readDowntime())).orElse(NONE),
-                    cost.map(each -> Amounts.millis(each.writeDowntime())).orElse(NONE),
-                    cost.map(each -> Amounts.millis(each.recovery())).orElse(NONE),
-                    healed == null || fault.targets().isEmpty() || !serving.asked(fault)
+                    begun == null || healed == null ? NONE : Formats.duration(healed - begun),
+                    Formats.millis(fault.injectionMillis()),
+                    downtime.map(each -> Formats.millis(each.readDowntime())).orElse(NONE),
+                    downtime.map(each -> Formats.millis(each.writeDowntime())).orElse(NONE),
+                    downtime.map(each -> Formats.millis(each.recovery())).orElse(NONE),
+                    healed == null || fault.targets().isEmpty() || !serving.observable(fault)
                             ? NONE
-                            : again(serving.again(fault)),
-                    begun == null ? "unknown" : fault.proven() ? "valid" : "invalid",
-                    begun == null ? "not injected" : fault.proven() ? "✓ verified" : "✗ not verified",
+                            : formatRecovery(serving.recoveryNanos(fault)),
+                    begun == null ? "unknown" : fault.verified() ? "valid" : "invalid",
+                    begun == null ? "not injected" : fault.verified() ? "✓ verified" : "✗ not verified",
                     fault.evidence(),
                     fault.problem());
         }
 
-        private static String again(OptionalLong nanos) {
-            return nanos.isPresent() ? Amounts.duration(nanos.getAsLong()) : "not before the run ended";
+        private static String formatRecovery(OptionalLong nanos) {
+            return nanos.isPresent() ? Formats.duration(nanos.getAsLong()) : "not before the run ended";
         }
 
         private static String moment(@Nullable Long nanos) {
-            return nanos == null ? NONE : Amounts.moment(nanos);
+            return nanos == null ? NONE : Formats.timestamp(nanos);
         }
     }
 
     /** The longest unavailability of reads or of writes. */
     record Gaps(String kind, String longest, String withMajority, String withoutFault) {
-        static List<Gaps> of(AvailabilityFigures availability) {
+        static List<Gaps> of(AvailabilityMetrics availability) {
             return Stream.concat(row("reads", availability.read()), row("writes", availability.write()))
                     .toList();
         }
 
-        private static Stream<Gaps> row(String kind, AvailabilityFigures.@Nullable Gaps gaps) {
+        private static Stream<Gaps> row(String kind, AvailabilityMetrics.@Nullable Gaps gaps) {
             return gaps == null
                     ? Stream.empty()
                     : Stream.of(new Gaps(
                             kind,
-                            Amounts.millis(gaps.longest()),
-                            Amounts.millis(gaps.withMajority()),
-                            Amounts.millis(gaps.withoutFault())));
+                            Formats.millis(gaps.longest()),
+                            Formats.millis(gaps.withMajority()),
+                            Formats.millis(gaps.withoutFault())));
         }
     }
 
@@ -205,20 +205,20 @@ final class Tables {
             String medianRecovery,
             String longestRecovery) {
         /** Returns one row per family, followed by one for the time without an active fault. */
-        static List<Outage> of(AvailabilityFigures availability) {
+        static List<Outage> of(AvailabilityMetrics availability) {
             List<Outage> rows = new ArrayList<>();
             availability
                     .families()
                     .forEach((name, family) -> rows.add(new Outage(
                             name,
-                            Amounts.count(family.faults()),
-                            Amounts.millis(family.medianDowntime()),
-                            Amounts.millis(family.longestDowntime()),
-                            Amounts.millis(family.medianRecovery()),
-                            Amounts.millis(family.longestRecovery()))));
-            if (availability.longestCalmGap() != null) {
-                rows.add(
-                        new Outage("(no active fault)", "", "", Amounts.millis(availability.longestCalmGap()), "", ""));
+                            Formats.count(family.faults()),
+                            Formats.millis(family.medianDowntime()),
+                            Formats.millis(family.longestDowntime()),
+                            Formats.millis(family.medianRecovery()),
+                            Formats.millis(family.longestRecovery()))));
+            if (availability.longestGapWithoutFault() != null) {
+                rows.add(new Outage(
+                        "(no active fault)", "", "", Formats.millis(availability.longestGapWithoutFault()), "", ""));
             }
             return rows;
         }

@@ -20,7 +20,7 @@ final class FaultLog {
     private FaultLog() {}
 
     /** A parsed line. Fields that do not apply to its event are null or empty. */
-    record Told(
+    record Line(
             long id,
             String event,
             long time,
@@ -32,9 +32,9 @@ final class FaultLog {
             @Nullable Double millis,
             List<String> down,
             List<Link> cut,
-            @JsonProperty("verified") @Nullable Boolean happened,
-            @JsonProperty("message") String sentence,
-            @JsonProperty("measurements") @Nullable Map<String, Object> measures,
+            @JsonProperty("verified") @Nullable Boolean verified,
+            @JsonProperty("message") String message,
+            @JsonProperty("measurements") @Nullable Map<String, Object> measurements,
             String problem) {}
 
     /**
@@ -42,22 +42,22 @@ final class FaultLog {
      * test nothing, and a line that a crash has truncated.
      */
     static List<FaultWindow> read(Path file) {
-        return JsonLines.read(file, Told.class).stream()
+        return JsonLines.read(file, Line.class).stream()
                 .filter(line -> line.id != 0 && !line.fault.equals(Stalls.FAMILY))
-                .collect(Collectors.groupingBy(Told::id, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(Line::id, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(FaultLog::window)
                 .toList();
     }
 
-    private static FaultWindow window(List<Told> lines) {
-        Map<String, Told> events = new HashMap<>();
+    private static FaultWindow window(List<Line> lines) {
+        Map<String, Line> events = new HashMap<>();
         lines.forEach(line -> events.put(line.event, line));
         // Only later lines name the actual targets; the plan has just "partition one".
-        Told last = lines.get(lines.size() - 1);
-        Told begun = events.get("begun");
-        Told evidence = events.get("evidence");
+        Line last = lines.get(lines.size() - 1);
+        Line begun = events.get("begun");
+        Line evidence = events.get("evidence");
         FaultLabel label = new FaultLabel(last.fault, last.variant);
         return new FaultWindow(
                 last.id,
@@ -65,22 +65,22 @@ final class FaultLog {
                 label.variant(),
                 last.name.contains(" ") ? last.name : Aliases.faults(last.name),
                 last.targets,
-                told(events.get("planned"), Told::at),
-                told(begun, Told::time),
-                told(events.get("healed"), Told::time),
-                told(evidence, Told::happened),
-                evidence == null ? "" : evidence.sentence,
+                field(events.get("planned"), Line::at),
+                field(begun, Line::time),
+                field(events.get("healed"), Line::time),
+                field(evidence, Line::verified),
+                evidence == null ? "" : evidence.message,
                 lines.stream()
-                        .map(Told::problem)
+                        .map(Line::problem)
                         .filter(problem -> !problem.isEmpty())
                         .collect(Collectors.joining("; ")),
-                told(begun, Told::millis),
+                field(begun, Line::millis),
                 begun == null ? List.of() : begun.down,
                 begun == null ? List.of() : begun.cut,
-                evidence == null || evidence.measures == null ? Map.of() : evidence.measures);
+                evidence == null || evidence.measurements == null ? Map.of() : evidence.measurements);
     }
 
-    private static <T> @Nullable T told(@Nullable Told line, Function<Told, @Nullable T> member) {
+    private static <T> @Nullable T field(@Nullable Line line, Function<Line, @Nullable T> member) {
         return line == null ? null : member.apply(line);
     }
 }

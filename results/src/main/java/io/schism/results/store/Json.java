@@ -52,8 +52,8 @@ public final class Json {
             .addModule(new SimpleModule()
                     .addSerializer(Instant.class, ToStringSerializer.instance)
                     .addSerializer(Duration.class, new Nanos())
-                    .addDeserializer(Instant.class, words(Instant::parse))
-                    .addDeserializer(Verdict.class, words(VerdictFile::verdict)))
+                    .addDeserializer(Instant.class, fromString(Instant::parse))
+                    .addDeserializer(Verdict.class, fromString(VerdictFile::verdict)))
             .addMixIn(Operation.class, OperationMembers.class)
             .build();
     private static final ObjectMapper INDENTED = MAPPER.copy().enable(SerializationFeature.INDENT_OUTPUT);
@@ -100,7 +100,7 @@ public final class Json {
      *
      * @throws JsonProcessingException if the text is malformed or lacks a property
      */
-    static <T> T whole(String text, Class<T> type) throws JsonProcessingException {
+    static <T> T readStrict(String text, Class<T> type) throws JsonProcessingException {
         T record = MAPPER.readerFor(type)
                 .with(
                         DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
@@ -126,7 +126,7 @@ public final class Json {
         }
     }
 
-    private static <T> JsonDeserializer<T> words(Function<String, T> reader) {
+    private static <T> JsonDeserializer<T> fromString(Function<String, T> reader) {
         return new JsonDeserializer<>() {
             @Override
             public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {

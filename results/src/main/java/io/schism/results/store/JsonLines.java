@@ -46,9 +46,9 @@ public final class JsonLines implements Closeable {
     public static void add(Path file, Object line) {
         try {
             Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-            String torn = Files.exists(file) && !endsLine(file) ? "\n" : "";
+            String separator = Files.exists(file) && !endsLine(file) ? "\n" : "";
             Files.writeString(
-                    file, torn + Json.line(line) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                    file, separator + Json.line(line) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new RunStoreException("cannot write", file, e);
         }

@@ -5,7 +5,7 @@ import static java.util.Map.entry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.replica.Observation;
-import io.schism.results.night.NightRun;
+import io.schism.results.campaign.CampaignRun;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -117,14 +117,14 @@ final class LegacyKeys {
         if (type == VerdictFile.class && !object.has("formatVersion")) {
             renameKeys(object, VERDICT);
             object.path("checkers").forEach(LegacyKeys::upgradeChecker);
-        } else if (type == FaultLog.Told.class) {
+        } else if (type == FaultLog.Line.class) {
             renameKeys(object, FAULT_EVENT);
             renameKeys(object.path("measurements"), MEASUREMENTS);
         } else if (type == Observation.class && object.has("says")) {
             renameKeys(object, OBSERVATION);
             renameValue(object, "type", OBSERVATION_TYPES);
             renameValue(object, "request", OBSERVATION_TYPES);
-        } else if (type == NightRun.class && object instanceof ObjectNode run && run.has("place")) {
+        } else if (type == CampaignRun.class && object instanceof ObjectNode run && run.has("place")) {
             renameKeys(run, CAMPAIGN_RUN);
             renameKeys(run.path("explanation"), EXPLANATION);
             String[] ids = run.path("anomaly").asText().split(": ", 2);

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class MessageFile {
     /** The maximum number of messages returned. More would slow down the page. */
-    private static final int MOST = 1500;
+    private static final int MAX_MESSAGES = 1500;
 
     private static final Pattern LINE = Pattern.compile(
             "\\{\"id\":\\d+,\"sent\":(-?\\d+),"
@@ -32,12 +32,12 @@ final class MessageFile {
     private MessageFile() {}
 
     /** Returns the messages between nodes that were sent closest to the given time; none if the file is missing. */
-    static Traffic near(Path file, long moment) {
+    static Traffic near(Path file, long time) {
         if (!Files.isRegularFile(file)) {
             return Traffic.NONE;
         }
         PriorityQueue<Message> nearest =
-                new PriorityQueue<>(Comparator.comparingLong((Message message) -> Math.abs(message.sent() - moment))
+                new PriorityQueue<>(Comparator.comparingLong((Message message) -> Math.abs(message.sent() - time))
                         .reversed());
         long all = 0;
         try (BufferedReader lines = Files.newBufferedReader(file)) {
@@ -48,7 +48,7 @@ final class MessageFile {
                 }
                 all++;
                 nearest.add(message(parts, line));
-                if (nearest.size() > MOST) {
+                if (nearest.size() > MAX_MESSAGES) {
                     nearest.remove();
                 }
             }
@@ -64,7 +64,7 @@ final class MessageFile {
      * Returns the time of the last response before the offending one in the first violation. The bug usually occurs
      * around then, whereas the offending response may be a much later final read.
      */
-    static OptionalLong contradicted(CheckResult result) {
+    static OptionalLong violationOrigin(CheckResult result) {
         return evidence(result)
                 .filter(evidence -> evidence.completedAt().isPresent())
                 .min(Comparator.comparingLong(evidence -> evidence.completedAt().orElseThrow()))

@@ -23,7 +23,7 @@ public final class ObservationLog {
         List<Observation> observations = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             try {
-                observations.add(Json.whole(lines.get(i), Observation.class));
+                observations.add(Json.readStrict(lines.get(i), Observation.class));
             } catch (JsonProcessingException e) {
                 if (i == lines.size() - 1) {
                     break;

@@ -3,7 +3,7 @@ package io.schism.results.store;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.Standing;
+import io.schism.checkers.replica.Observation.Status;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.io.IOException;
@@ -78,21 +78,21 @@ public final class RoleLog implements AutoCloseable {
      * Infers role changes from successive status responses. This is less precise than parsing node logs, but works for
      * any system that reports its status.
      */
-    static List<RoleChange> between(Path answers) {
-        if (!Files.isRegularFile(answers)) {
+    static List<RoleChange> inferFromStatus(Path replicasFile) {
+        if (!Files.isRegularFile(replicasFile)) {
             return List.of();
         }
         List<RoleChange> changes = new ArrayList<>();
-        Map<String, Standing> last = new HashMap<>();
+        Map<String, Status> last = new HashMap<>();
         try {
-            for (Observation observation : ObservationLog.read(answers)) {
-                if (observation instanceof Standing now && now.coherent()) {
-                    Standing before = last.put(now.node(), now);
+            for (Observation observation : ObservationLog.read(replicasFile)) {
+                if (observation instanceof Status now && now.coherent()) {
+                    Status before = last.put(now.node(), now);
                     if (before == null || before.leads() != now.leads() || before.term() != now.term()) {
                         changes.add(new RoleChange(
                                 now.node(),
-                                before == null ? 0 : before.occasion().asked(),
-                                now.occasion().answered(),
+                                before == null ? 0 : before.occasion().requestTime(),
+                                now.occasion().responseTime(),
                                 now.leads() ? Role.LEADER : Role.FOLLOWER,
                                 now.term()));
                     }

@@ -24,7 +24,7 @@ public final class RunDirectory {
     /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. Older runs have none. */
     public static final int FORMAT_VERSION = 1;
 
-    private static final int LONGEST_NAME = 80;
+    private static final int MAX_NAME_LENGTH = 80;
 
     private final Path path;
 
@@ -75,7 +75,7 @@ public final class RunDirectory {
     /** Returns the role changes from the node logs or, if there are none, from the status responses. */
     public List<RoleChange> readRoles() {
         List<RoleChange> logged = RoleLog.read(rolesFile());
-        return logged.isEmpty() ? RoleLog.between(replicasFile()) : logged;
+        return logged.isEmpty() ? RoleLog.inferFromStatus(replicasFile()) : logged;
     }
 
     /** Returns the number of installed snapshots, or null if the node logs do not report it. */
@@ -88,7 +88,7 @@ public final class RunDirectory {
      * There are none unless the harness routed the messages.
      */
     public Traffic readTraffic(CheckResult result) {
-        long moment = MessageFile.contradicted(result)
+        long moment = MessageFile.violationOrigin(result)
                 .orElseGet(() -> readFaults().stream()
                         .map(FaultWindow::begun)
                         .filter(Objects::nonNull)
@@ -164,7 +164,7 @@ public final class RunDirectory {
      */
     static String fileName(String name) {
         StringBuilder safe = new StringBuilder();
-        for (int i = 0; i < name.length() && safe.length() < LONGEST_NAME; i++) {
+        for (int i = 0; i < name.length() && safe.length() < MAX_NAME_LENGTH; i++) {
             char c = name.charAt(i);
             boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
             boolean inner = c == '.' || c == '_' || c == '-';

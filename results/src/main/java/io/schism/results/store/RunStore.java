@@ -26,7 +26,7 @@ public final class RunStore {
     private static final DateTimeFormatter TIMESTAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String LATEST = "latest";
-    private static final int MOST_IN_ONE_SECOND = 1000;
+    private static final int MAX_RUNS_PER_SECOND = 1000;
 
     private final Path root;
 
@@ -56,13 +56,13 @@ public final class RunStore {
             throw new RunStoreException("a workload cannot be called \"latest\": that is the link to the newest run");
         }
         Path parent = root.resolve(workload);
-        makeParent(parent);
+        createParent(parent);
         String name = TIMESTAMP.format(info.started()) + "-" + info.seed();
-        RunDirectory run = new RunDirectory(makeNew(parent, name));
+        RunDirectory run = new RunDirectory(createUnique(parent, name));
         run.writeInfo(info);
-        Path made = run.path();
-        AtomicFile.link(parent.resolve(LATEST), made.getFileName());
-        AtomicFile.link(root.resolve(LATEST), root.relativize(made));
+        Path runPath = run.path();
+        AtomicFile.link(parent.resolve(LATEST), runPath.getFileName());
+        AtomicFile.link(root.resolve(LATEST), root.relativize(runPath));
         return run;
     }
 
@@ -76,23 +76,23 @@ public final class RunStore {
         Path parent = run.path().getParent();
         try {
             DirectoryTree.remove(run.path());
-            for (Path folder : List.of(Objects.requireNonNull(parent), root)) {
-                Files.deleteIfExists(folder.resolve(LATEST));
+            for (Path directory : List.of(Objects.requireNonNull(parent), root)) {
+                Files.deleteIfExists(directory.resolve(LATEST));
                 Optional<Path> newest = list().stream()
                         .map(summary -> root.resolve(summary.id()))
-                        .filter(path -> path.startsWith(folder))
+                        .filter(path -> path.startsWith(directory))
                         .findFirst();
-                newest.ifPresent(path -> AtomicFile.link(folder.resolve(LATEST), folder.relativize(path)));
-                deleteWhenEmpty(folder);
+                newest.ifPresent(path -> AtomicFile.link(directory.resolve(LATEST), directory.relativize(path)));
+                deleteWhenEmpty(directory);
             }
         } catch (IOException e) {
             throw new RunStoreException("cannot remove the run", run.path(), e);
         }
     }
 
-    private static void deleteWhenEmpty(Path folder) throws IOException {
+    private static void deleteWhenEmpty(Path directory) throws IOException {
         try {
-            Files.delete(folder);
+            Files.delete(directory);
         } catch (DirectoryNotEmptyException inUse) {
             return; // it holds other runs
         }
@@ -154,7 +154,7 @@ public final class RunStore {
         }
     }
 
-    private void makeParent(Path parent) {
+    private void createParent(Path parent) {
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw new RunStoreException("the runs directory " + root + " is a file; give a directory with --runs");
         }
@@ -170,8 +170,8 @@ public final class RunStore {
         }
     }
 
-    private static Path makeNew(Path parent, String name) {
-        for (int i = 1; i <= MOST_IN_ONE_SECOND; i++) {
+    private static Path createUnique(Path parent, String name) {
+        for (int i = 1; i <= MAX_RUNS_PER_SECOND; i++) {
             Path path = parent.resolve(i == 1 ? name : name + "-" + i);
             try {
                 return Files.createDirectory(path);
@@ -182,7 +182,7 @@ public final class RunStore {
             }
         }
         throw new RunStoreException(
-                parent + " holds " + MOST_IN_ONE_SECOND + " runs called " + name + "; wait a second");
+                parent + " holds " + MAX_RUNS_PER_SECOND + " runs called " + name + "; wait a second");
     }
 
     private static boolean isRun(RunDirectory run) {

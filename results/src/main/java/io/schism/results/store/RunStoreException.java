@@ -17,10 +17,10 @@ public final class RunStoreException extends RuntimeException {
     /**
      * Wraps an {@link IOException}, whose own message is often just the path.
      *
-     * @param failed the failed action, such as {@code cannot write}
+     * @param action the failed action, such as {@code cannot write}
      */
-    public RunStoreException(String failed, Path path, IOException cause) {
-        super(failed + " " + path + ": " + explain(cause), cause);
+    public RunStoreException(String action, Path path, IOException cause) {
+        super(action + " " + path + ": " + explain(cause), cause);
     }
 
     private static String explain(IOException e) {

@@ -56,11 +56,11 @@ public record RunSummary(
                 reason = "verdict.json is damaged";
             }
         }
-        Instant started = info.map(RunInfo::started).orElseGet(() -> age(run.path()));
+        Instant started = info.map(RunInfo::started).orElseGet(() -> lastModified(run.path()));
         return new RunSummary(id, run, info.orElse(null), verdict, reason, started);
     }
 
-    private static Instant age(Path path) {
+    private static Instant lastModified(Path path) {
         try {
             return Files.getLastModifiedTime(path).toInstant();
         } catch (IOException e) {

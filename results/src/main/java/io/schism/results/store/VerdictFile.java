@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The content of {@code verdict.json}. The verdict comes first, so that listing runs need not read the rest.
  *
  * @param formatVersion {@link RunDirectory#FORMAT_VERSION}; 0 in older files
- * @param contradictedAt the history time of the first violation in nanoseconds; null if there is none
+ * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
  * @param notes remarks that do not affect the verdict, one sentence each
  * @param checkers one entry per checker
@@ -25,7 +25,7 @@ record VerdictFile(
         String reason,
         int formatVersion,
 
-        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long contradictedAt,
+        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
 
         @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
 
@@ -40,8 +40,8 @@ record VerdictFile(
                 result.verdict(),
                 result.reason(),
                 RunDirectory.FORMAT_VERSION,
-                result.contradictedAt().isPresent()
-                        ? (Long) result.contradictedAt().getAsLong()
+                result.firstViolationTime().isPresent()
+                        ? (Long) result.firstViolationTime().getAsLong()
                         : null,
                 label,
                 notes,
@@ -53,9 +53,9 @@ record VerdictFile(
     }
 
     /** Parses a verdict. An unrecognized value is unknown, never valid. */
-    static Verdict verdict(String word) {
+    static Verdict verdict(String id) {
         return Arrays.stream(Verdict.values())
-                .filter(verdict -> verdict.word().equals(word))
+                .filter(verdict -> verdict.id().equals(id))
                 .findFirst()
                 .orElse(Verdict.UNKNOWN);
     }

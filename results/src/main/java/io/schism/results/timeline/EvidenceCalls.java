@@ -2,7 +2,7 @@ package io.schism.results.timeline;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the calls that belong to a piece of evidence, and those around them. */
 public final class EvidenceCalls {
-    private static final long SHORTEST_MARGIN = 1_500_000_000;
+    private static final long MIN_MARGIN_NANOS = 1_500_000_000;
 
     private EvidenceCalls() {}
 
@@ -25,7 +25,7 @@ public final class EvidenceCalls {
      * Pairs these operations into calls, in invocation order. If the evidence has only the invocation or the completion
      * of a call, the other half is looked up in the history.
      */
-    public static List<RecordedCall> of(List<Operation> evidence, History whole) {
+    public static List<RecordedCall> of(List<Operation> evidence, History history) {
         List<RecordedCall> calls = new ArrayList<>();
         Map<Integer, Operation> open = new HashMap<>();
         for (Operation operation : evidence) {
@@ -35,14 +35,14 @@ public final class EvidenceCalls {
             if (operation.type() == Operation.Type.INVOKE) {
                 Operation before = open.put(operation.process(), operation);
                 if (before != null) {
-                    calls.add(complete(before, whole));
+                    calls.add(complete(before, history));
                 }
                 continue;
             }
             Operation invocation = open.remove(operation.process());
-            calls.add(new RecordedCall(invocation == null ? other(operation, whole) : invocation, operation));
+            calls.add(new RecordedCall(invocation == null ? counterpart(operation, history) : invocation, operation));
         }
-        open.values().forEach(left -> calls.add(complete(left, whole)));
+        open.values().forEach(left -> calls.add(complete(left, history)));
         calls.sort((a, b) -> Long.compare(a.invocation().index(), b.invocation().index()));
         return calls;
     }
@@ -85,7 +85,7 @@ public final class EvidenceCalls {
      * at about the same time, since a much later final read would compress the timeline. The evidence's own calls take
      * priority, then those closest to its last event.
      */
-    public static List<RecordedCall> around(List<RecordedCall> evidence, History whole, int limit) {
+    public static List<RecordedCall> around(List<RecordedCall> evidence, History history, int limit) {
         if (evidence.isEmpty()) {
             return List.of();
         }
@@ -98,8 +98,8 @@ public final class EvidenceCalls {
                 .min()
                 .orElseThrow();
         long last = evidence.stream().mapToLong(EvidenceCalls::endTime).max().orElseThrow();
-        long margin = Math.max(SHORTEST_MARGIN, (last - first) / 2);
-        for (RecordedCall call : RecordedCall.of(whole)) {
+        long margin = Math.max(MIN_MARGIN_NANOS, (last - first) / 2);
+        for (RecordedCall call : RecordedCall.of(history)) {
             boolean near = endTime(call) >= first - margin && call.invocation().time() <= last + margin;
             if (near && keys.contains(key(call))) {
                 candidates.add(call);
@@ -131,28 +131,28 @@ public final class EvidenceCalls {
         return centre < begin ? begin - centre : centre > end ? centre - end : 0;
     }
 
-    private static RecordedCall complete(Operation invocation, History whole) {
-        Operation completion = other(invocation, whole);
+    private static RecordedCall complete(Operation invocation, History history) {
+        Operation completion = counterpart(invocation, history);
         return new RecordedCall(invocation, completion.equals(invocation) ? null : completion);
     }
 
     /** Returns the matching invocation or completion, or the operation itself if the history lacks one. */
-    private static Operation other(Operation operation, History whole) {
-        int position = position(operation.index(), whole);
-        if (position < 0 || whole.get(position).process() != operation.process()) {
+    private static Operation counterpart(Operation operation, History history) {
+        int offset = offset(operation.index(), history);
+        if (offset < 0 || history.get(offset).process() != operation.process()) {
             return operation;
         }
-        int pair = whole.pairOf(position);
-        return pair == History.NONE ? operation : whole.get(pair);
+        int pair = history.pairOf(offset);
+        return pair == History.NONE ? operation : history.get(pair);
     }
 
     /** Returns the offset of the operation with this index, or -1. Relies on indices increasing along the history. */
-    private static int position(long index, History whole) {
+    private static int offset(long index, History history) {
         int low = 0;
-        int high = whole.size() - 1;
+        int high = history.size() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            long found = whole.get(middle).index();
+            long found = history.get(middle).index();
             if (found == index) {
                 return middle;
             }

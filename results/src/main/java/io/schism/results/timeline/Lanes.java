@@ -2,7 +2,7 @@ package io.schism.results.timeline;
 
 import io.schism.checkers.history.Operation;
 import io.schism.results.RunInfo;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * same node and continues in the same lane. Immutable.
  */
 final class Lanes {
-    private static final int MOST = 12;
-    private static final int MOST_NAMED = 2;
+    private static final int MAX_UNPACKED_LANES = 12;
+    private static final int MAX_LISTED_PROCESSES = 2;
 
     private final @Nullable RunInfo info;
     private final Map<Integer, Integer> laneOf;
@@ -39,7 +39,7 @@ final class Lanes {
         for (Map.Entry<Integer, Integer> lane : lanes.entrySet()) {
             lane.setValue(next++);
         }
-        this.laneOf = info == null && lanes.size() > MOST ? packed(calls) : lanes;
+        this.laneOf = info == null && lanes.size() > MAX_UNPACKED_LANES ? packed(calls) : lanes;
         calls.forEach(call -> processes
                 .computeIfAbsent(of(call), none -> new TreeSet<>())
                 .add(call.invocation().process()));
@@ -54,12 +54,15 @@ final class Lanes {
         return processes.values().stream().map(this::name).toList();
     }
 
-    private String name(Set<Integer> some) {
-        int first = some.iterator().next();
+    private String name(Set<Integer> laneProcesses) {
+        int first = laneProcesses.iterator().next();
         String node = info == null ? "" : info.nodeOf(first);
         return (node.isEmpty() ? "" : node + ": ") + "process "
-                + some.stream().limit(MOST_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
-                + (some.size() > MOST_NAMED ? ", …" : "");
+                + laneProcesses.stream()
+                        .limit(MAX_LISTED_PROCESSES)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", "))
+                + (laneProcesses.size() > MAX_LISTED_PROCESSES ? ", …" : "");
     }
 
     private int client(RecordedCall call) {

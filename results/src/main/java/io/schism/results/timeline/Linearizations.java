@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param states the possible states when the failing call returned
  */
 public record Linearizations(long failing, List<List<Step>> paths, List<String> states) {
-    private static final int MOST = 8;
+    private static final int MAX_PATHS = 8;
 
     public Linearizations {
         paths = paths.stream()
                 .filter(path -> !path.isEmpty())
-                .limit(MOST)
+                .limit(MAX_PATHS)
                 .map(List::copyOf)
                 .toList();
         states = List.copyOf(states);
@@ -45,8 +45,8 @@ public record Linearizations(long failing, List<List<Step>> paths, List<String> 
             return none();
         }
         List<List<Step>> paths = new ArrayList<>();
-        if (details.get("paths") instanceof List<?> given) {
-            given.forEach(path -> paths.add(steps(path)));
+        if (details.get("paths") instanceof List<?> elements) {
+            elements.forEach(path -> paths.add(steps(path)));
         }
         List<String> states = details.get("lastState") instanceof List<?> given
                 ? given.stream().map(OperationText::value).toList()
@@ -61,8 +61,8 @@ public record Linearizations(long failing, List<List<Step>> paths, List<String> 
 
     private static List<Step> steps(@Nullable Object path) {
         List<Step> steps = new ArrayList<>();
-        if (path instanceof List<?> given) {
-            for (Object step : given) {
+        if (path instanceof List<?> elements) {
+            for (Object step : elements) {
                 if (step instanceof Map<?, ?> map && map.get("operation") instanceof Number operation) {
                     steps.add(new Step(operation.longValue(), OperationText.value(map.get("state"))));
                 }

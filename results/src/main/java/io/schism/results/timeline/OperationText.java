@@ -1,9 +1,9 @@
 package io.schism.results.timeline;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreText;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Formats operations compactly: {@code read → 3}, {@code write 5}, {@code cas 1 to 2}, {@code append x 1, r y → [1 2]}.
  */
 public final class OperationText {
-    private static final int LONGEST_VALUE = 200;
-    private static final int LONGEST = 2000;
+    private static final int MAX_VALUE_LENGTH = 200;
+    private static final int MAX_LENGTH = 2000;
 
     private OperationText() {}
 
@@ -26,27 +26,28 @@ public final class OperationText {
     public static String of(RecordedCall call) {
         Operation invocation = call.invocation();
         Operation completion = call.completion();
-        boolean answered = call.outcome() == Operation.Type.OK;
-        Object asked = invocation.value();
-        Object answer = completion == null ? null : completion.value();
-        Optional<String> store =
-                asked instanceof Map ? StoreText.of(invocation.f(), asked, answered ? answer : null) : Optional.empty();
+        boolean succeeded = call.outcome() == Operation.Type.OK;
+        Object request = invocation.value();
+        Object response = completion == null ? null : completion.value();
+        Optional<String> store = request instanceof Map
+                ? StoreText.of(invocation.f(), request, succeeded ? response : null)
+                : Optional.empty();
         if (store.isPresent()) {
-            return cutAt(LONGEST, store.get());
+            return truncateTo(MAX_LENGTH, store.get());
         }
-        if (asked instanceof Map && Set.of("get", "txn").contains(invocation.f())) {
+        if (request instanceof Map && Set.of("get", "txn").contains(invocation.f())) {
             // The response of a store does not repeat the keys or the comparisons of its request.
-            return plain(invocation.f(), asked, answered, answer);
+            return plain(invocation.f(), request, succeeded, response);
         }
-        return cutAt(
-                LONGEST,
+        return truncateTo(
+                MAX_LENGTH,
                 switch (invocation.f()) {
-                    case "txn" -> transaction(answered ? answer : asked, answered);
-                    case "cas" -> "cas " + change(asked);
-                    case "transfer" -> "transfer " + transfer(asked);
-                    case "watch" -> "watch " + watch(asked, answered ? answer : null);
-                    case "read", "get", "r" -> invocation.f() + (answered ? " → " + read(answer) : "");
-                    default -> plain(invocation.f(), asked, answered, answer);
+                    case "txn" -> transaction(succeeded ? response : request, succeeded);
+                    case "cas" -> "cas " + change(request);
+                    case "transfer" -> "transfer " + transfer(request);
+                    case "watch" -> "watch " + watch(request, succeeded ? response : null);
+                    case "read", "get", "r" -> invocation.f() + (succeeded ? " → " + read(response) : "");
+                    default -> plain(invocation.f(), request, succeeded, response);
                 });
     }
 
@@ -60,42 +61,44 @@ public final class OperationText {
     public static String value(@Nullable Object value) {
         StringBuilder text = new StringBuilder();
         append(text, value);
-        return cut(text.toString());
+        return truncate(text.toString());
     }
 
     /**
      * Formats a read's result. Checkers abbreviate a long list to its length and the relevant element: {@code 57
      * elements, without 14}.
      */
-    private static String read(@Nullable Object answer) {
-        if (!(answer instanceof Map<?, ?> told) || !(told.get("elements") instanceof Number elements)) {
-            return value(answer);
+    private static String read(@Nullable Object response) {
+        if (!(response instanceof Map<?, ?> fields) || !(fields.get("elements") instanceof Number elements)) {
+            return value(response);
         }
-        String times = told.get("times") instanceof Number number ? " " + number + " times" : "";
-        return Amounts.count(elements.longValue(), "element") + ", "
-                + (told.containsKey("without")
-                        ? "without " + value(told.get("without"))
-                        : "with " + value(told.get("with")) + times);
+        String times = fields.get("times") instanceof Number number ? " " + number + " times" : "";
+        return Formats.count(elements.longValue(), "element") + ", "
+                + (fields.containsKey("without")
+                        ? "without " + value(fields.get("without"))
+                        : "with " + value(fields.get("with")) + times);
     }
 
-    private static String plain(String f, @Nullable Object asked, boolean answered, @Nullable Object answer) {
-        String text = asked == null ? f : f + " " + value(asked);
-        return answered && answer != null && !Objects.equals(asked, answer) ? text + " → " + value(answer) : text;
+    private static String plain(String f, @Nullable Object request, boolean succeeded, @Nullable Object response) {
+        String text = request == null ? f : f + " " + value(request);
+        return succeeded && response != null && !Objects.equals(request, response)
+                ? text + " → " + value(response)
+                : text;
     }
 
-    private static String change(@Nullable Object asked) {
-        return asked instanceof List<?> pair && pair.size() == 2
+    private static String change(@Nullable Object request) {
+        return request instanceof List<?> pair && pair.size() == 2
                 ? value(pair.get(0)) + " to " + value(pair.get(1))
-                : value(asked);
+                : value(request);
     }
 
     /** Formats a watch so that a revision regression stands out: {@code x → revisions 27 to 48, then 32 to 34}. */
-    private static String watch(@Nullable Object asked, @Nullable Object answer) {
-        if (!(asked instanceof Map<?, ?> watch) || !watch.containsKey("key")) {
-            return value(asked);
+    private static String watch(@Nullable Object request, @Nullable Object answer) {
+        if (!(request instanceof Map<?, ?> watch) || !watch.containsKey("key")) {
+            return value(request);
         }
         String text = value(watch.get("key"));
-        if (!(answer instanceof Map<?, ?> told) || !(told.get("responses") instanceof List<?> responses)) {
+        if (!(answer instanceof Map<?, ?> fields) || !(fields.get("responses") instanceof List<?> responses)) {
             return text;
         }
         List<Long> revisions = responses.stream()
@@ -118,13 +121,13 @@ public final class OperationText {
         return text + (runs.isEmpty() ? " → nothing" : runs);
     }
 
-    private static String transfer(@Nullable Object asked) {
-        return asked instanceof Map<?, ?> map && map.containsKey("amount")
+    private static String transfer(@Nullable Object request) {
+        return request instanceof Map<?, ?> map && map.containsKey("amount")
                 ? value(map.get("amount")) + " from " + value(map.get("from")) + " to " + value(map.get("to"))
-                : value(asked);
+                : value(request);
     }
 
-    private static String transaction(@Nullable Object value, boolean answered) {
+    private static String transaction(@Nullable Object value, boolean succeeded) {
         if (!(value instanceof List<?> steps)) {
             return "txn " + value(value);
         }
@@ -132,21 +135,21 @@ public final class OperationText {
         for (Object step : steps) {
             texts.add(
                     step instanceof List<?> parts && parts.size() == 3
-                            ? step(String.valueOf(parts.get(0)), value(parts.get(1)), parts.get(2), answered)
+                            ? step(String.valueOf(parts.get(0)), value(parts.get(1)), parts.get(2), succeeded)
                             : value(step));
         }
         return texts.isEmpty() ? "txn (empty)" : String.join(", ", texts);
     }
 
-    private static String step(String f, String key, @Nullable Object value, boolean answered) {
+    private static String step(String f, String key, @Nullable Object value, boolean succeeded) {
         if (f.equals("r") || f.equals("read")) {
-            return !answered ? "r " + key : "r " + key + " → " + value(value);
+            return !succeeded ? "r " + key : "r " + key + " → " + value(value);
         }
         return f + " " + key + " " + value(value);
     }
 
     private static void append(StringBuilder text, @Nullable Object value) {
-        if (text.length() > LONGEST_VALUE) {
+        if (text.length() > MAX_VALUE_LENGTH) {
             return; // the rest is truncated anyway, and it may be megabytes
         }
         if (value instanceof List<?> list) {
@@ -179,11 +182,11 @@ public final class OperationText {
     }
 
     /** Truncates text from the system under test to the maximum length of a value. */
-    public static String cut(String text) {
-        return cutAt(LONGEST_VALUE, text);
+    public static String truncate(String text) {
+        return truncateTo(MAX_VALUE_LENGTH, text);
     }
 
-    private static String cutAt(int longest, String text) {
-        return text.length() <= longest ? text : text.substring(0, longest) + "…";
+    private static String truncateTo(int maxLength, String text) {
+        return text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
     }
 }

@@ -3,7 +3,7 @@ package io.schism.results.timeline;
 import io.schism.checkers.history.Operation;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,7 +97,7 @@ public final class Timeline {
         object.put("to", bar.end());
         object.put("start", invocation.time());
         object.put("stop", completion == null ? -1 : completion.time());
-        object.put("outcome", call.ending().word());
+        object.put("outcome", call.ending().id());
         String name = names.get(invocation.index());
         object.put(
                 "label",
@@ -123,16 +123,16 @@ public final class Timeline {
             }
         }
         events.sort(Comparator.comparingLong(Operation::index));
-        Map<Long, Integer> places = new LinkedHashMap<>();
-        events.forEach(event -> places.putIfAbsent(event.index(), places.size()));
+        Map<Long, Integer> ranks = new LinkedHashMap<>();
+        events.forEach(event -> ranks.putIfAbsent(event.index(), ranks.size()));
         List<Bar> bars = new ArrayList<>();
         for (RecordedCall call : calls) {
             Operation completion = call.completion();
             bars.add(new Bar(
                     call,
                     lanes.of(call),
-                    places.getOrDefault(call.invocation().index(), 0),
-                    completion == null ? -1 : places.getOrDefault(completion.index(), -1),
+                    ranks.getOrDefault(call.invocation().index(), 0),
+                    completion == null ? -1 : ranks.getOrDefault(completion.index(), -1),
                     marked.contains(call.invocation().index())
                             || (completion != null && marked.contains(completion.index()))));
         }

@@ -1,11 +1,11 @@
 package io.schism.results.trend;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.results.RunInfo;
-import io.schism.results.figures.AvailabilityFigures;
-import io.schism.results.figures.StatisticsFigures;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.StatisticsMetrics;
 import io.schism.results.page.Page;
 import io.schism.results.store.RunStore;
 import io.schism.results.store.RunSummary;
@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  * @param points one point per run, oldest first
  */
 public record Trend(List<Point> points) {
-    private static final int MOST_RUNS = 500;
+    private static final int MAX_RUNS = 500;
 
     public Trend {
         points = List.copyOf(points);
     }
 
-    /** Reads the newest {@value #MOST_RUNS} runs of a store. */
+    /** Reads the newest {@value #MAX_RUNS} runs of a store. */
     public static Trend of(RunStore store) {
         List<Point> points = new ArrayList<>();
-        store.list().stream().limit(MOST_RUNS).forEach(run -> points.add(Point.of(run)));
+        store.list().stream().limit(MAX_RUNS).forEach(run -> points.add(Point.of(run)));
         Collections.reverse(points);
         return new Trend(points);
     }
@@ -42,7 +42,7 @@ public record Trend(List<Point> points) {
     public Map<String, @Nullable Object> json() {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (Verdict verdict : List.of(Verdict.VALID, Verdict.INVALID, Verdict.UNKNOWN)) {
-            object.put(verdict.word(), count(verdict));
+            object.put(verdict.id(), count(verdict));
         }
         object.put("without", count(null));
         object.put("runs", points);
@@ -58,7 +58,7 @@ public record Trend(List<Point> points) {
         List<String> groups =
                 points.stream().map(Point::group).distinct().sorted().toList();
         return Page.withTrend(
-                "Trend of " + Amounts.count(points.size(), "run"), "trend", new Model(points.size(), groups), json());
+                "Trend of " + Formats.count(points.size(), "run"), "trend", new Model(points.size(), groups), json());
     }
 
     record Model(int runs, List<String> groups) {
@@ -96,11 +96,11 @@ public record Trend(List<Point> points) {
         private static Point of(RunSummary run) {
             RunInfo info = run.info();
             CheckResult result = run.directory().readVerdict().orElse(null);
-            Optional<StatisticsFigures> statistics = StatisticsFigures.in(result);
-            Optional<AvailabilityFigures> availability = AvailabilityFigures.in(result);
+            Optional<StatisticsMetrics> statistics = StatisticsMetrics.in(result);
+            Optional<AvailabilityMetrics> availability = AvailabilityMetrics.in(result);
             Map<String, @Nullable Double> downtimes = new LinkedHashMap<>();
-            availability.ifPresent(figures ->
-                    figures.families().forEach((name, family) -> downtimes.put(name, family.longestDowntime())));
+            availability.ifPresent(metrics ->
+                    metrics.families().forEach((name, family) -> downtimes.put(name, family.longestDowntime())));
             return new Point(
                     run.id(),
                     info == null
@@ -109,11 +109,11 @@ public record Trend(List<Point> points) {
                     run.started(),
                     info == null ? 0 : info.seed(),
                     run.verdict(),
-                    statistics.map(StatisticsFigures::okPerSecond).orElse(null),
-                    statistics.map(StatisticsFigures::p99).orElse(null),
-                    availability.map(AvailabilityFigures::longestGap).orElse(null),
-                    availability.map(AvailabilityFigures::longestRead).orElse(null),
-                    availability.map(AvailabilityFigures::longestWrite).orElse(null),
+                    statistics.map(StatisticsMetrics::okPerSecond).orElse(null),
+                    statistics.map(StatisticsMetrics::p99).orElse(null),
+                    availability.map(AvailabilityMetrics::longestGap).orElse(null),
+                    availability.map(AvailabilityMetrics::longestRead).orElse(null),
+                    availability.map(AvailabilityMetrics::longestWrite).orElse(null),
                     downtimes);
         }
     }

@@ -1,9 +1,9 @@
 package io.schism.results.web;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
-import io.schism.results.figures.AvailabilityFigures;
-import io.schism.results.figures.StatisticsFigures;
+import io.schism.checkers.Formats;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.StatisticsMetrics;
 import io.schism.results.page.Page;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.timeline.OperationText;
@@ -27,7 +27,7 @@ final class Comparison {
     static String html(String leftId, RunDirectory left, String rightId, RunDirectory right) {
         List<Section> sections = new ArrayList<>();
         sections.add(section("Verdict", verdicts(left), verdicts(right)));
-        sections.add(section("Metrics", figures(left), figures(right)));
+        sections.add(section("Metrics", metrics(left), metrics(right)));
         sections.add(section("Configuration", configuration(left), configuration(right)));
         sections.add(section("Versions", versions(left), versions(right)));
         Model model = new Model(leftId, rightId, sections);
@@ -38,19 +38,19 @@ final class Comparison {
      * One value of a run.
      *
      * @param text the displayed text
-     * @param meaning the value to compare: a {@link Double} by ratio, anything else by equality; null to never
+     * @param comparisonKey the value to compare: a {@link Double} by ratio, anything else by equality; null to never
      *     highlight it
      */
-    private record Value(String text, @Nullable Object meaning) {
+    private record Value(String text, @Nullable Object comparisonKey) {
         private static final Value NONE = new Value("–", null);
 
         static Value millis(@Nullable Double millis) {
-            return new Value(Amounts.millis(millis), millis);
+            return new Value(Formats.millis(millis), millis);
         }
 
         static boolean differ(Value left, Value right) {
-            Object one = left.meaning();
-            Object other = right.meaning();
+            Object one = left.comparisonKey();
+            Object other = right.comparisonKey();
             if (one == null || other == null) {
                 return false;
             }
@@ -72,31 +72,31 @@ final class Comparison {
     }
 
     private static Value verdict(CheckResult result) {
-        return new Value(result.verdict().word() + ": " + result.reason(), result.verdict());
+        return new Value(result.verdict().id() + ": " + result.reason(), result.verdict());
     }
 
-    private static Map<String, Value> figures(RunDirectory run) {
+    private static Map<String, Value> metrics(RunDirectory run) {
         Map<String, Value> values = new LinkedHashMap<>();
         CheckResult result = run.readVerdict().orElse(null);
-        StatisticsFigures.in(result).ifPresent(figures -> {
-            values.put("operations", new Value(Amounts.count(figures.operations()), (double) figures.operations()));
-            Double rate = figures.okPerSecond();
-            values.put("throughput", new Value(rate == null ? "–" : Amounts.rate(rate), rate));
-            values.put("latency, p50", Value.millis(figures.p50()));
-            values.put("latency, p99", Value.millis(figures.p99()));
+        StatisticsMetrics.in(result).ifPresent(metrics -> {
+            values.put("operations", new Value(Formats.count(metrics.operations()), (double) metrics.operations()));
+            Double rate = metrics.okPerSecond();
+            values.put("throughput", new Value(rate == null ? "–" : Formats.rate(rate), rate));
+            values.put("latency, p50", Value.millis(metrics.p50()));
+            values.put("latency, p99", Value.millis(metrics.p99()));
         });
-        AvailabilityFigures.in(result).ifPresent(figures -> {
-            values.put("longest read unavailability", Value.millis(figures.longestRead()));
-            values.put("longest write unavailability", Value.millis(figures.longestWrite()));
-            values.put("longest unavailability", Value.millis(figures.longestGap()));
-            values.put("longest unavailability with no active fault", Value.millis(figures.longestCalmGap()));
-            figures.families()
+        AvailabilityMetrics.in(result).ifPresent(metrics -> {
+            values.put("longest read unavailability", Value.millis(metrics.longestRead()));
+            values.put("longest write unavailability", Value.millis(metrics.longestWrite()));
+            values.put("longest unavailability", Value.millis(metrics.longestGap()));
+            values.put("longest unavailability with no active fault", Value.millis(metrics.longestGapWithoutFault()));
+            metrics.families()
                     .forEach((name, family) -> values.put(
                             "longest unavailability during " + name, Value.millis(family.longestDowntime())));
         });
         long begun =
                 run.readFaults().stream().filter(fault -> fault.begun() != null).count();
-        values.put("faults injected", new Value(Amounts.count(begun), (double) begun));
+        values.put("faults injected", new Value(Formats.count(begun), (double) begun));
         return values;
     }
 
@@ -107,8 +107,8 @@ final class Comparison {
             info.configuration().forEach((name, value) -> {
                 String text = OperationText.value(value);
                 // The seed is expected to differ, and the runs directory is irrelevant.
-                boolean matters = !Set.of("seed", "runs").contains(name);
-                values.put(name, new Value(value == null ? "–" : text, matters ? text : null));
+                boolean relevant = !Set.of("seed", "runs").contains(name);
+                values.put(name, new Value(value == null ? "–" : text, relevant ? text : null));
             });
         });
         return values;

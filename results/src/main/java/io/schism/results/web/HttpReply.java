@@ -11,7 +11,7 @@ final class HttpReply {
     static final int BAD_REQUEST = 400;
     static final int FORBIDDEN = 403;
     static final int NOT_ALLOWED = 405;
-    static final int BROKEN = 500;
+    static final int INTERNAL_ERROR = 500;
 
     static final String HTML = "text/html; charset=utf-8";
     static final String TEXT = "text/plain; charset=utf-8";

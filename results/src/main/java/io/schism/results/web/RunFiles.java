@@ -25,13 +25,13 @@ import java.util.zip.ZipOutputStream;
 /** Serves the contents of the runs directory: directory listings, files, and runs as zip archives. */
 final class RunFiles {
     /** The paths of pages that Schism writes: campaign pages, and reports of standalone, campaign and shrink runs. */
-    private static final Pattern OURS = Pattern.compile("night/[^/]+/night\\.html"
+    private static final Pattern GENERATED_PAGES = Pattern.compile("night/[^/]+/night\\.html"
             + "|(night/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/runs/[^/]+/[^/]+/)*report\\.html");
 
     private RunFiles() {}
 
     static void show(HttpExchange exchange, Path root, List<String> segments) throws IOException {
-        Optional<Path> found = below(root, segments);
+        Optional<Path> found = resolveInside(root, segments);
         if (found.isEmpty()) {
             HttpReply.notFound(exchange);
             return;
@@ -55,7 +55,7 @@ final class RunFiles {
     }
 
     /** Returns the real path of the file or directory, if it exists and resolves inside {@code root}. */
-    private static Optional<Path> below(Path root, List<String> segments) {
+    private static Optional<Path> resolveInside(Path root, List<String> segments) {
         try {
             Path path = root;
             for (String segment : segments) {
@@ -89,9 +89,9 @@ final class RunFiles {
         });
     }
 
-    private static void copy(InputStream in, OutputStream out, long most) throws IOException {
+    private static void copy(InputStream in, OutputStream out, long maxBytes) throws IOException {
         byte[] buffer = new byte[1 << 16];
-        long left = most;
+        long left = maxBytes;
         while (left > 0) {
             int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
             if (read < 0) {
@@ -105,7 +105,7 @@ final class RunFiles {
     /** Returns HTML only for paths where Schism writes a page. Files of the tested system are always plain text. */
     private static String type(Path path) {
         String name = path.toString().replace('\\', '/');
-        if (OURS.matcher(name).matches()) {
+        if (GENERATED_PAGES.matcher(name).matches()) {
             return HttpReply.HTML;
         }
         return name.endsWith(".json") ? HttpReply.JSON : HttpReply.TEXT;
@@ -117,8 +117,9 @@ final class RunFiles {
             for (Path path : stream) {
                 String name = String.valueOf(path.getFileName());
                 if (!name.startsWith(".")) {
-                    boolean inner = Files.isDirectory(path);
-                    entries.add(new Entry(name + (inner ? "/" : ""), encode(name) + (inner ? "/" : ""), size(path)));
+                    boolean isDirectory = Files.isDirectory(path);
+                    entries.add(new Entry(
+                            name + (isDirectory ? "/" : ""), encode(name) + (isDirectory ? "/" : ""), size(path)));
                 }
             }
         }

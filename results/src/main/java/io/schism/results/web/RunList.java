@@ -2,7 +2,7 @@ package io.schism.results.web;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.RunInfo;
-import io.schism.results.night.NightFolder;
+import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.page.Page;
 import io.schism.results.report.Headline;
 import io.schism.results.store.RunSummary;
@@ -25,20 +25,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Renders the list of runs, newest first, as HTML or JSON. */
 final class RunList {
-    private static final int ON_A_PAGE = 100;
-    private static final int NIGHTS = 7;
-    private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final int PAGE_SIZE = 100;
+    private static final int MAX_CAMPAIGNS = 7;
+    private static final Duration RUNNING_THRESHOLD = Duration.ofSeconds(10);
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private RunList() {}
 
-    static String html(List<RunSummary> runs, List<NightFolder> campaigns, RequestTarget query) {
+    static String html(List<RunSummary> runs, List<CampaignDirectory> campaigns, RequestTarget query) {
         List<RunSummary> matching = matching(runs, query);
-        int from = Math.min((query.page() - 1) * ON_A_PAGE, matching.size());
-        int to = Math.min(from + ON_A_PAGE, matching.size());
+        int from = Math.min((query.page() - 1) * PAGE_SIZE, matching.size());
+        int to = Math.min(from + PAGE_SIZE, matching.size());
         Model model = new Model(
-                campaigns.stream().limit(NIGHTS).map(NightFolder::day).toList(),
+                campaigns.stream()
+                        .limit(MAX_CAMPAIGNS)
+                        .map(CampaignDirectory::day)
+                        .toList(),
                 query.first("text"),
                 choices(List.of("valid", "invalid", "unknown", "none"), query.first("verdict")),
                 choices(names(runs, RunInfo::workload), query.first("workload")),
@@ -63,7 +66,7 @@ final class RunList {
             object.put("system", info == null ? null : info.system());
             object.put("environment", info == null ? null : info.environment());
             object.put("seed", info == null ? null : info.seed());
-            object.put("verdict", verdict == null ? null : verdict.word());
+            object.put("verdict", verdict == null ? null : verdict.id());
             object.put("reason", run.reason());
             list.add(object);
         }
@@ -73,27 +76,27 @@ final class RunList {
     private static List<RunSummary> matching(List<RunSummary> runs, RequestTarget query) {
         String text = query.first("text").toLowerCase(Locale.ROOT);
         return runs.stream()
-                .filter(run -> fits(query.first("verdict"), word(run)))
-                .filter(run -> fits(query.first("workload"), name(run, RunInfo::workload)))
-                .filter(run -> fits(query.first("system"), name(run, RunInfo::system)))
-                .filter(run -> text.isEmpty() || searched(run).contains(text))
+                .filter(run -> matches(query.first("verdict"), verdictId(run)))
+                .filter(run -> matches(query.first("workload"), name(run, RunInfo::workload)))
+                .filter(run -> matches(query.first("system"), name(run, RunInfo::system)))
+                .filter(run -> text.isEmpty() || searchText(run).contains(text))
                 .toList();
     }
 
-    private static boolean fits(String wanted, String given) {
-        return wanted.isEmpty() || wanted.equals(given);
+    private static boolean matches(String filter, String value) {
+        return filter.isEmpty() || filter.equals(value);
     }
 
     /** Returns the text that the search field matches: id, reason and command line. */
-    private static String searched(RunSummary run) {
+    private static String searchText(RunSummary run) {
         RunInfo info = run.info();
         String command = info == null ? "" : String.join(" ", info.commandLine());
         return (run.id() + " " + run.reason() + " " + command).toLowerCase(Locale.ROOT);
     }
 
-    private static String word(RunSummary run) {
+    private static String verdictId(RunSummary run) {
         Verdict verdict = run.verdict();
-        return verdict == null ? "none" : verdict.word();
+        return verdict == null ? "none" : verdict.id();
     }
 
     private static String name(RunSummary run, Function<RunInfo, String> part) {
@@ -120,23 +123,23 @@ final class RunList {
         Verdict verdict = run.verdict();
         RunInfo info = run.info();
         String glyph = verdict == null ? "…" : Headline.glyph(verdict);
-        boolean running = verdict == null && fresh(run.directory().historyFile());
+        boolean running = verdict == null && recentlyModified(run.directory().historyFile());
         return new Line(
                 run.id(),
                 CLOCK.format(run.started()),
                 info == null ? "?" : info.workload(),
                 info == null ? "?" : info.system() + ", " + info.environment(),
                 info == null ? "?" : String.valueOf(info.seed()),
-                verdict == null ? "unknown" : verdict.word(),
-                glyph + " " + (verdict == null ? "none" : verdict.word()),
+                verdict == null ? "unknown" : verdict.id(),
+                glyph + " " + (verdict == null ? "none" : verdict.id()),
                 verdict != null ? run.reason() : running ? "running" : "no verdict: still running, or killed",
                 Files.isRegularFile(run.directory().reportFile()));
     }
 
-    private static boolean fresh(Path history) {
+    private static boolean recentlyModified(Path history) {
         try {
             Instant changed = Files.getLastModifiedTime(history).toInstant();
-            return changed.isAfter(Instant.now().minus(QUIET));
+            return changed.isAfter(Instant.now().minus(RUNNING_THRESHOLD));
         } catch (IOException e) {
             return false; // no history file
         }

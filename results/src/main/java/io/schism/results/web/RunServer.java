@@ -2,7 +2,7 @@ package io.schism.results.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.schism.results.night.NightFolder;
+import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.store.Json;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -99,7 +99,7 @@ public final class RunServer implements AutoCloseable {
             }
             route(exchange, target.get());
         } catch (RunStoreException e) {
-            HttpReply.text(exchange, HttpReply.BROKEN, String.valueOf(e.getMessage()));
+            HttpReply.text(exchange, HttpReply.INTERNAL_ERROR, String.valueOf(e.getMessage()));
         }
     }
 
@@ -107,7 +107,8 @@ public final class RunServer implements AutoCloseable {
         List<String> path = target.path();
         String first = path.isEmpty() ? "" : path.get(0);
         switch (first) {
-            case "" -> HttpReply.html(exchange, RunList.html(store.list(), NightFolder.all(store.root()), target));
+            case "" ->
+                HttpReply.html(exchange, RunList.html(store.list(), CampaignDirectory.all(store.root()), target));
             case "runs.json" -> HttpReply.json(exchange, Json.line(RunList.json(store.list(), target)));
             case "trend" -> HttpReply.html(exchange, Trend.of(store).html());
             case "trend.json" ->

@@ -37,9 +37,9 @@ class CauseTest {
     private final List<RoleChange> roles = new ArrayList<>();
 
     @Test
-    void namesTheLeaderThatWasReplacedBehindACut() {
+    void explainsPartitionedStaleLeader() {
         faults.add(fault("partition", 18.4, 23, List.of("n3"), List.of(), AROUND_N3, ""));
-        leadsAndIsReplaced(19.7, 22.5);
+        replaceLeader(19.7, 22.5);
         staleReadOn(2);
         call(2, 22.1, 22.3, "read", 3L);
 
@@ -49,9 +49,9 @@ class CauseTest {
     }
 
     @Test
-    void namesTheLeaderThatWasReplacedWhileItWasPaused() {
+    void explainsPausedStaleLeader() {
         faults.add(fault("pause", 18.4, 21, List.of("n3"), List.of("n3"), List.of(), ""));
-        leadsAndIsReplaced(19.7, 21.6);
+        replaceLeader(19.7, 21.6);
         staleReadOn(2);
 
         assertThat(cause("nonlinearizable", STALE, Map.of()))
@@ -60,7 +60,7 @@ class CauseTest {
     }
 
     @Test
-    void takesNoEarlierLeaderForASuccessorWhereTermsWentBack() {
+    void findsNoSuccessorWhenTermsRegress() {
         roles.add(role("n3", 1, Role.LEADER, 9));
         roles.add(role("n3", 5, Role.LEADER, 8));
         call(0, 0.1, 0.2, "read", 4L);
@@ -70,8 +70,8 @@ class CauseTest {
     }
 
     @Test
-    void namesTheDeposedLeaderAlthoughTheEvidenceShowsAWriteThatItHad() {
-        leadsAndIsReplaced(19.7, 22.5);
+    void explainsStaleLeaderWhenEvidenceIncludesAppliedWrite() {
+        replaceLeader(19.7, 22.5);
         call(0, 10, 10.5, "put", Map.of("at", 7L));
         call(2, 21, 21.5, "get", Map.of("at", 7L));
         assertThat(cause("stale-read", Map.of(), Map.of())).contains("as leader of term 2");
@@ -83,8 +83,8 @@ class CauseTest {
     }
 
     @Test
-    void namesTheOldLeaderThatAFollowerAsked() {
-        leadsAndIsReplaced(19.7, 22.5);
+    void explainsStaleLeaderWhenReadGoesThroughFollower() {
+        replaceLeader(19.7, 22.5);
         staleReadOn(1);
 
         assertThat(cause("nonlinearizable", STALE, Map.of("read", "default")))
@@ -97,8 +97,8 @@ class CauseTest {
     }
 
     @Test
-    void namesTheOldLeaderThatWasToldOfTheNewOneBeforeItAnswered() {
-        leadsAndIsReplaced(19.7, 21.2);
+    void explainsStaleLeaderThatStepsDownBeforeResponding() {
+        replaceLeader(19.7, 21.2);
         staleReadOn(2);
 
         assertThat(cause("nonlinearizable", STALE, Map.of()))
@@ -108,7 +108,7 @@ class CauseTest {
 
     @Test
     void findsTheStaleReadInATransaction() {
-        leadsAndIsReplaced(19.7, 22.5);
+        replaceLeader(19.7, 22.5);
         call(0, 20, 20.5, "txn", List.of(List.of("append", 1L, 4L)));
         call(2, 21, 21.5, "txn", List.of(List.of("r", 1L, List.of())));
         Map<String, @Nullable Object> cycle = Map.of("steps", List.of("rw", "realtime"));
@@ -120,16 +120,16 @@ class CauseTest {
     }
 
     @Test
-    void blamesNoLeaderThatWasNotReplacedBeforeItAnswered() {
-        leadsAndIsReplaced(21.6, 22.5);
+    void findsNoCauseWhenLeaderIsReplacedAfterResponse() {
+        replaceLeader(21.6, 22.5);
         staleReadOn(2);
 
         assertThat(cause("nonlinearizable", STALE, Map.of())).isEmpty();
     }
 
     @Test
-    void blamesNoReplacedLeaderForMissingWhatWasWrittenBefore() {
-        leadsAndIsReplaced(21.2, 22.5);
+    void findsNoCauseWhenMissingWritePrecedesElection() {
+        replaceLeader(21.2, 22.5);
         staleReadOn(2);
 
         assertThat(cause("nonlinearizable", STALE, Map.of()))
@@ -139,7 +139,7 @@ class CauseTest {
 
     /** Terms restart after a restore, so n1's term 5 does not supersede an earlier term. */
     @Test
-    void blamesNoLeaderFromBeforeARestore() {
+    void findsNoCauseAcrossRestore() {
         roles.add(role("n3", 3, Role.LEADER, 2));
         roles.add(role("n1", 13, Role.LEADER, 5));
         staleReadOn(2);
@@ -153,8 +153,8 @@ class CauseTest {
     }
 
     @Test
-    void blamesNobodyForAValueThatWasNeverThereBefore() {
-        leadsAndIsReplaced(19.7, 22.5);
+    void findsNoCauseWhenValueWasNeverWritten() {
+        replaceLeader(19.7, 22.5);
         call(0, 20, 20.5, "write", 4L);
         call(2, 21, 21.5, "read", 77L);
 
@@ -162,7 +162,7 @@ class CauseTest {
     }
 
     @Test
-    void saysThatSerializableReadsAskNobody() {
+    void explainsSerializableReadFromLocalState() {
         faults.add(fault("partition", 18.4, 23, List.of("n3"), List.of(), AROUND_N3, ""));
         staleReadOn(2);
 
@@ -174,7 +174,7 @@ class CauseTest {
     }
 
     @Test
-    void findsTheWriteThatWasLostWithThePower() {
+    void explainsWriteLostInPowerFailure() {
         faults.add(powerFailure(Map.of("n1", 63_024L, "n2", 50_616L, "n3", 0L)));
         lostElement();
 
@@ -184,7 +184,7 @@ class CauseTest {
     }
 
     @Test
-    void findsThePositionThatWasGivenAgainAfterAPowerFailure() {
+    void explainsRevisionReusedAfterPowerFailure() {
         call(0, 20, 20.5, "changes", "a");
         call(1, 21, 21.5, "changes", "b");
         assertThat(cause("watches-diverged", Map.of("revision", 49L), Map.of())).isEmpty();
@@ -196,7 +196,7 @@ class CauseTest {
     }
 
     @Test
-    void blamesNoPowerFailureThatLostNothingOrHitAFew() {
+    void findsNoCauseUnlessMajorityLostData() {
         lostElement();
         faults.add(powerFailure(Map.of("n1", 0L, "n2", 0L, "n3", 0L)));
         faults.add(powerFailure(Map.of("n1", 9L)));
@@ -205,7 +205,7 @@ class CauseTest {
     }
 
     @Test
-    void findsTheClientThatSleptWithTheLock() {
+    void explainsStalledLockHolder() {
         call(0, 1, 1.1, "acquire", 7L);
         call(1, 3.2, 3.3, "acquire", 8L);
         call(1, 3.4, 3.5, "use", Map.of("token", 8L));
@@ -231,7 +231,7 @@ class CauseTest {
     }
 
     @Test
-    void saysNothingOfATokenThatWasHandedOutWhileItsHolderWorked() {
+    void findsNoCauseWhenHolderDidNotStall() {
         call(0, 1, 1.1, "acquire", 7L);
         call(1, 1.2, 1.3, "acquire", 8L);
         call(1, 1.4, 1.5, "use", Map.of("token", 8L));
@@ -241,10 +241,10 @@ class CauseTest {
     }
 
     @Test
-    void namesTheLeaderThatWasBackWhenRenewedLeasesWereGone() {
+    void explainsLeaseExpiryAfterPartitionedLeaderRejoins() {
         faults.add(fault("partition", 5, 9, List.of("n3"), List.of(), AROUND_N3, ""));
-        leadsAndIsReplaced(6.5, 9.1);
-        renewedAndGone();
+        replaceLeader(6.5, 9.1);
+        renewThenExpire();
 
         assertThat(cause("expired-early", Map.of(), Map.of()))
                 .isEqualTo("n3 led term 2 and was partitioned from 5.0 s to 9.0 s, n1 led term 3 from 6.5 s."
@@ -252,17 +252,17 @@ class CauseTest {
     }
 
     @Test
-    void namesThePausedLeaderThatWokeUpWhenRenewedLeasesWereGone() {
+    void explainsLeaseExpiryAfterPausedLeaderResumes() {
         faults.add(fault("pause", 7, 12, List.of("n3"), List.of("n3"), List.of(), ""));
-        leadsAndIsReplaced(9, 12.1);
-        renewedAndGone();
+        replaceLeader(9, 12.1);
+        renewThenExpire();
 
         assertThat(cause("expired-early", Map.of(), Map.of()))
                 .startsWith("n3 led term 2 and was paused from 7.0 s to 12.0 s");
     }
 
     @Test
-    void namesTheLeaderWhoseDiskHadStalledWhenRenewedLeasesWereGone() {
+    void explainsLeaseExpiryAfterStalledFsync() {
         faults.add(new FaultWindow(
                 1,
                 "disk",
@@ -278,17 +278,17 @@ class CauseTest {
                 null,
                 List.of(),
                 List.of()));
-        leadsAndIsReplaced(9, 9.1);
-        renewedAndGone();
+        replaceLeader(9, 9.1);
+        renewThenExpire();
 
         assertThat(cause("expired-early", Map.of(), Map.of()))
                 .startsWith("n3 led term 2 and was blocked on fsync from 7.0 s to 12.0 s");
     }
 
     @Test
-    void blamesNoOldLeaderForLeasesWhileItIsAwayOrWasReplacedEarlier() {
-        leadsAndIsReplaced(6.5, 9.1);
-        renewedAndGone();
+    void findsNoLeaseCauseWhenFaultDoesNotMatch() {
+        replaceLeader(6.5, 9.1);
+        renewThenExpire();
 
         faults.add(fault("partition", 5, 14, List.of("n3"), List.of(), AROUND_N3, ""));
         assertThat(cause("expired-early", Map.of(), Map.of())).isEmpty();
@@ -301,19 +301,19 @@ class CauseTest {
     }
 
     @Test
-    void blamesNoCutBetweenALeaderAndItselfForLeases() {
+    void findsNoLeaseCauseWhenLeaderIsReelected() {
         roles.add(role("n3", 1, Role.LEADER, 2));
         roles.add(role("n3", 6.5, Role.LEADER, 3));
         faults.add(fault("partition", 5, 9, List.of("n3"), List.of(), AROUND_N3, ""));
-        renewedAndGone();
+        renewThenExpire();
 
         assertThat(cause("expired-early", Map.of(), Map.of())).isEmpty();
     }
 
     @Test
-    void findsTheRenewalOfALeaseWhoseKeyLeftTheStore() {
+    void findsRenewalInHistoryWhenEvidenceLacksIt() {
         faults.add(fault("pause", 7, 12, List.of("n3"), List.of("n3"), List.of(), ""));
-        leadsAndIsReplaced(9, 12.1);
+        replaceLeader(9, 12.1);
         call(0, 2, 2.5, "write", Map.of("lease", 5L));
         call(0, 11, 11.5, "renew", Map.of("lease", 5L));
         call(0, 11.6, 11.9, "renew", Map.of("lease", 6L));
@@ -324,9 +324,9 @@ class CauseTest {
     }
 
     @Test
-    void blamesNoOldLeaderForALeaseThatWasLongerThanItsPause() {
+    void findsNoLeaseCauseWhenTtlOutlastsPause() {
         faults.add(fault("pause", 7, 12, List.of("n3"), List.of("n3"), List.of(), ""));
-        leadsAndIsReplaced(9, 12.1);
+        replaceLeader(9, 12.1);
         call(0, 2, 2.5, "write", Map.of("lease", 5L));
         call(0, 6, 6.5, "renew", Map.of("lease", 5L, "seconds", 8L));
         call(0, 11, 11.5, "renew", Map.of("lease", 5L, "seconds", 8L));
@@ -338,17 +338,17 @@ class CauseTest {
         assertThat(cause("lease-expired-early", Map.of(), Map.of())).contains("was paused");
     }
 
-    private void renewedAndGone() {
+    private void renewThenExpire() {
         call(0, 11, 11.5, "keep-alive", Map.of("term", 3L, "at", 7L));
         call(1, 12, 12.5, "read", Map.of("missing", List.of(0L), "at", 8L));
     }
 
-    private void leadsAndIsReplaced(double replaced, double told) {
+    private void replaceLeader(double replaced, double steppedDown) {
         roles.add(role("n3", 1, Role.LEADER, 2));
         roles.add(role("n1", 1, Role.FOLLOWER, 2));
         roles.add(role("n2", 1, Role.FOLLOWER, 2));
         roles.add(role("n1", replaced, Role.LEADER, 3));
-        roles.add(role("n3", told, Role.FOLLOWER, 3));
+        roles.add(role("n3", steppedDown, Role.FOLLOWER, 3));
     }
 
     private void staleReadOn(int process) {

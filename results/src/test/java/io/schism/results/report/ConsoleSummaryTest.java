@@ -31,7 +31,7 @@ class ConsoleSummaryTest {
     }
 
     @Test
-    void givesEveryReasonOfABadVerdictAndNoneOfAGoodOne() {
+    void printsReasonsOnlyForCheckersThatAreNotValid() {
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(
@@ -53,7 +53,7 @@ class ConsoleSummaryTest {
     }
 
     @Test
-    void showsUnprovenFaultsAndNotes() {
+    void showsUnverifiedFaultsAndNotes() {
         String text = ConsoleSummary.of(SampleRuns.valid(900), "r", false).replaceAll("\\s+", " ");
 
         assertThat(text)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Writes one page of each kind to {@code target/gallery} for manual review. */
 class GalleryTest {
     private static final Path GALLERY = Path.of("target", "gallery");
-    private static final int LARGEST = 2_000_000;
+    private static final int MAX_PAGE_BYTES = 2_000_000;
     private static final String DRAWING = "<svg xmlns='http://www.w3.org/2000/svg' width='420' height='120'>"
             + "<rect x='10' y='40' width='160' height='40' fill='#eee' stroke='#333'/><text x='20' y='65'>T1: r x [1], r y []</text>"
             + "<rect x='250' y='40' width='160' height='40' fill='#eee' stroke='#333'/><text x='260' y='65'>T2: append y 1</text>"
@@ -39,14 +39,14 @@ class GalleryTest {
         assertThat(result).isNotNull();
         List<String> command = List.of("./schism", "check", "etcd log.jsonl", "--model", "cas-register");
         String html = EvidencePage.html("etcd log.jsonl", run.history(), result, command);
-        assertThat(html.getBytes(StandardCharsets.UTF_8).length).as(name).isLessThan(LARGEST);
+        assertThat(html.getBytes(StandardCharsets.UTF_8).length).as(name).isLessThan(MAX_PAGE_BYTES);
         Files.writeString(Files.createDirectories(GALLERY).resolve(name + ".html"), html);
     }
 
     private static void save(String name, RunRecord run) throws IOException {
         String directory = "runs/register/20261120T153012Z-42";
         String html = Report.html(run, directory);
-        assertThat(html.getBytes(StandardCharsets.UTF_8).length).as(name).isLessThan(LARGEST);
+        assertThat(html.getBytes(StandardCharsets.UTF_8).length).as(name).isLessThan(MAX_PAGE_BYTES);
         Path gallery = Files.createDirectories(GALLERY);
         Files.writeString(gallery.resolve(name + ".html"), html);
         Files.writeString(gallery.resolve(name + ".txt"), ConsoleSummary.of(run, directory, false));

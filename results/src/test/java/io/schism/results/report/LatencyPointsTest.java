@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -24,7 +24,7 @@ class LatencyPointsTest {
 
         long[] points = LatencyPoints.of(calls, List.of("read"));
 
-        assertThat(points.length / 4).isBetween(LatencyPoints.MOST / 2, LatencyPoints.MOST);
+        assertThat(points.length / 4).isBetween(LatencyPoints.MAX_POINTS / 2, LatencyPoints.MAX_POINTS);
         List<Long> micros = new ArrayList<>();
         for (int i = 1; i < points.length; i += 4) {
             micros.add(points[i]);

@@ -14,8 +14,8 @@ import io.schism.checkers.stats.Statistics;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.cluster.Exposures;
-import io.schism.results.night.NightRun;
+import io.schism.results.campaign.CampaignRun;
+import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
 import io.schism.results.trend.Trend;
@@ -131,12 +131,12 @@ class RecomputedSummaryTest {
         assertThat(point.readUnavailabilityMs()).isCloseTo(reads, within(0.001));
         assertThat(point.writeUnavailabilityMs()).isCloseTo(writes, within(0.001));
         assertThat(point.okPerSecond()).isCloseTo(rate, within(0.05));
-        Map<String, Double> campaign = NightRun.figures(stored);
-        assertThat(campaign.get(NightRun.OUTAGE))
+        Map<String, Double> campaign = CampaignRun.metrics(stored);
+        assertThat(campaign.get(CampaignRun.OUTAGE))
                 .isCloseTo(
                         1e3 * Math.max(naive.unavailability("read", true), naive.unavailability("write", true)),
                         within(0.001));
-        assertThat(campaign.get(NightRun.P99)).isCloseTo(naive.latency("read|write", 99) * 1e3, within(5.0));
+        assertThat(campaign.get(CampaignRun.P99)).isCloseTo(naive.latency("read|write", 99) * 1e3, within(5.0));
         assertThat(stored.parts().get(2).details()).containsExactlyEntriesOf(naive.coverage());
     }
 
@@ -145,7 +145,7 @@ class RecomputedSummaryTest {
         CheckResult earlier = directory.readVerdict().orElseThrow();
 
         assertThat(Trend.of(RunStore.at(runs)).points().get(0).longestGapMs()).isPositive();
-        assertThat(NightRun.figures(earlier)).containsEntry("coverage.stale-leader-read", 21.0);
+        assertThat(CampaignRun.metrics(earlier)).containsEntry("coverage.stale-leader-read", 21.0);
         assertThat(Report.html(record(earlier), "run"))
                 .contains(String.format(
                         Locale.ROOT,
@@ -182,7 +182,7 @@ class RecomputedSummaryTest {
         List<CheckResult> parts = List.of(
                 new Statistics().check(history, budget),
                 Availability.ofNodes(info.nodes(), info.concurrency()).check(history, budget),
-                new Exposures(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots())
+                new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots())
                         .check(history, budget));
         return new CheckResult("run", Verdict.VALID, "measured", Map.of(), List.of(), parts);
     }

@@ -37,16 +37,16 @@ class ReportTest {
                 .as("the page's own scripts and data")
                 .hasSize(7);
         assertThat(text).doesNotContain("\u001b");
-        assertThat(Report.picture(run).flatMap(SvgImage::address))
+        assertThat(Report.picture(run).flatMap(SvgImage::dataUri))
                 .as("a well-formed SVG")
                 .isPresent();
     }
 
     @Test
-    void drawsTheContradictionForOtherDocuments() {
+    void rendersViolationAsStandaloneSvg() {
         String picture = Report.picture(SampleRuns.invalid(900)).orElseThrow();
 
-        assertThat(SvgImage.address(picture)).as("well-formed").isPresent();
+        assertThat(SvgImage.dataUri(picture)).as("well-formed").isPresent();
         assertThat(picture).containsOnlyOnce("✗ key ").contains("n1", "n5").doesNotContain("NaN");
         assertThat(Report.picture(SampleRuns.valid(900))).isEmpty();
     }
@@ -63,7 +63,7 @@ class ReportTest {
     }
 
     @Test
-    void saysWhyAndHowToRepeatTheRun() {
+    void showsViolationAndRepeatCommands() {
         String html = Report.html(SampleRuns.invalid(2000), "runs/register/latest");
 
         assertThat(html)

@@ -9,7 +9,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.replica.Observation;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
-import io.schism.results.night.NightRun;
+import io.schism.results.campaign.CampaignRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class LegacyKeysTest {
                 {"place":"etcd","anomaly":"copies: unequal-copies"}""");
 
         LegacyKeys.upgrade(verdict, VerdictFile.class);
-        LegacyKeys.upgrade(campaignRun, NightRun.class);
+        LegacyKeys.upgrade(campaignRun, CampaignRun.class);
 
         assertThat(verdict.findValuesAsText("title")).containsExactly("wrong-response", "stale-read");
         assertThat(campaignRun.path("anomaly").asText()).isEqualTo("state-hashes: replicas-diverged");
@@ -62,7 +62,7 @@ class LegacyKeysTest {
 
         assertThat(power.evidence()).isEqualTo("lost");
         assertThat(power.measures()).isEqualTo(Map.of("n1", 4L, "unsyncedNanos", 7L));
-        assertThat(old.readFaults()).hasSize(2).allMatch(FaultWindow::proven);
+        assertThat(old.readFaults()).hasSize(2).allMatch(FaultWindow::verified);
     }
 
     @Test
@@ -73,7 +73,7 @@ class LegacyKeysTest {
         for (Observation observation : observations) {
             String line = Json.line(observation);
             assertThat(line).contains("\"type\":", "\"responseTime\":").doesNotContain("\"says\"");
-            assertThat(Json.whole(line, Observation.class)).isEqualTo(observation);
+            assertThat(Json.readStrict(line, Observation.class)).isEqualTo(observation);
         }
     }
 
@@ -91,7 +91,8 @@ class LegacyKeysTest {
                 {"place":"etcd","started":"2026-12-20T21:04:05Z","explanation":{},\
                 "anomaly":"list-append: contradicting transactions"}""";
 
-        assertThat(Json.read(line, NightRun.class).map(NightRun::anomaly)).contains("list-append: isolation-anomaly");
+        assertThat(Json.read(line, CampaignRun.class).map(CampaignRun::anomaly))
+                .contains("list-append: isolation-anomaly");
     }
 
     @Test

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MessageFileTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void keepsTheMessagesAroundTheMomentWithoutAGap() throws IOException {
+    void keepsContiguousMessagesAroundTheGivenTime() throws IOException {
         Path file = write(LongStream.range(0, 4000)
                 .mapToObj(at -> line(at, "\"arrived\":" + (at + 1), "n1", "n2"))
                 .collect(Collectors.joining()));
@@ -40,17 +40,17 @@ class MessageFileTest {
     }
 
     @Test
-    void leavesOutClientsAndATornLine() throws IOException {
+    void skipsClientMessagesAndTruncatedLine() throws IOException {
         Path file = write(
                 line(-5, "\"arrived\":2", "c1", "n1") + line(3, "\"lost\":\"cut\"", "n1", "lin-kv") + "{\"id\":3,\"se");
 
         assertThat(MessageFile.near(file, 0))
                 .isEqualTo(new Traffic(1, List.of(new Message("n1", "lin-kv", 3, -1, "cut", "{\"type\":\"read\"}"))));
-        assertThat(MessageFile.near(folder.resolve("none"), 0)).isEqualTo(Traffic.NONE);
+        assertThat(MessageFile.near(directory.resolve("none"), 0)).isEqualTo(Traffic.NONE);
     }
 
     @Test
-    void looksAtTheAnswerThatIsContradictedAndNotAtALateRead() {
+    void centresOnLostWriteRatherThanFinalRead() {
         List<Operation> operations = List.of(
                 new Operation(0, 10, 0, Type.INVOKE, "add", null, 7L, null),
                 new Operation(1, 20, 0, Type.OK, "add", null, 7L, null),
@@ -59,14 +59,14 @@ class MessageFileTest {
         CheckResult lost = CheckResult.invalid(
                 "set", "7 was lost", Map.of(), List.of(new Evidence("lost", "", "", operations, Map.of(), null)));
 
-        assertThat(MessageFile.contradicted(CheckResult.compose("run", List.of(lost))))
+        assertThat(MessageFile.violationOrigin(CheckResult.compose("run", List.of(lost))))
                 .hasValue(20);
-        assertThat(MessageFile.contradicted(CheckResult.valid("set", "all there")))
+        assertThat(MessageFile.violationOrigin(CheckResult.valid("set", "all there")))
                 .isEmpty();
     }
 
     private Path write(String lines) throws IOException {
-        return Files.writeString(folder.resolve("messages.jsonl"), lines);
+        return Files.writeString(directory.resolve("messages.jsonl"), lines);
     }
 
     private static String line(long sent, String end, String from, String dest) {

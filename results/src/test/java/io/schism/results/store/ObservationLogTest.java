@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.Copy;
-import io.schism.checkers.replica.Observation.Occasion;
-import io.schism.checkers.replica.Observation.Place;
-import io.schism.checkers.replica.Observation.Question;
-import io.schism.checkers.replica.Observation.Silence;
-import io.schism.checkers.replica.Observation.Standing;
+import io.schism.checkers.replica.Observation.AppliedRevision;
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.Query;
+import io.schism.checkers.replica.Observation.StateHash;
+import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.replica.Observation.Timing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,23 +22,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ObservationLogTest {
-    private static final Occasion OCCASION = new Occasion(5, 7, true);
-    private static final List<Observation> SAID = List.of(
-            new Standing("n1", OCCASION, true, true, 3, "n1", "n1", 100, 99),
-            new Standing("n2", OCCASION, false, false, 3, null, null, 100, 100),
-            new Copy("n3", OCCASION, 100, 0, -42),
-            new Silence("n1", OCCASION, Question.COPY, "\"cut\"\noff"),
-            new Place("n1", OCCASION, 2310, 1174));
+    private static final Timing OCCASION = new Timing(5, 7, true);
+    private static final List<Observation> OBSERVATIONS = List.of(
+            new Status("n1", OCCASION, true, true, 3, "n1", "n1", 100, 99),
+            new Status("n2", OCCASION, false, false, 3, null, null, 100, 100),
+            new StateHash("n3", OCCASION, 100, 0, -42),
+            new NoResponse("n1", OCCASION, Query.HASH, "\"cut\"\noff"),
+            new AppliedRevision("n1", OCCASION, 2310, 1174));
 
     @TempDir
     private Path directory;
 
     @Test
-    void readsBackWhatItWroteAndLeavesATornEndOut() throws IOException {
-        Path file = written();
+    void roundTripsAndSkipsTruncatedLastLine() throws IOException {
+        Path file = writeLog();
         Files.writeString(file, "{\"time\":5,\"ans", StandardOpenOption.APPEND);
 
-        assertThat(ObservationLog.read(file)).isEqualTo(SAID);
+        assertThat(ObservationLog.read(file)).isEqualTo(OBSERVATIONS);
     }
 
     @ParameterizedTest
@@ -53,8 +53,8 @@ class ObservationLogTest {
                 "{\"says\":\"place\",\"time\":5,\"answered\":7,\"atRest\":true,\"node\":\"n1\",\"applied\":null,\"position\":0}",
                 "{\"says\":\"nonsense\",\"time\":5,\"answered\":7,\"atRest\":true,\"node\":\"n1\"}"
             })
-    void namesALineThatIsDamaged(String damaged) throws IOException {
-        Path file = written();
+    void reportsLineNumberWhenLineIsMalformed(String damaged) throws IOException {
+        Path file = writeLog();
         Files.writeString(file, damaged + "\n{}\n", StandardOpenOption.APPEND);
 
         assertThatThrownBy(() -> ObservationLog.read(file))
@@ -63,10 +63,10 @@ class ObservationLogTest {
                 .hasMessageNotContaining("\n");
     }
 
-    private Path written() {
+    private Path writeLog() {
         Path file = directory.resolve("replicas.jsonl");
         try (JsonLines log = new JsonLines(file)) {
-            SAID.forEach(log::append);
+            OBSERVATIONS.forEach(log::append);
         }
         return file;
     }

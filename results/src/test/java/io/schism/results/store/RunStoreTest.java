@@ -201,7 +201,7 @@ class RunStoreTest {
     }
 
     @Test
-    void saysInOneLineWhyARunCannotBeCreated() throws IOException {
+    void reportsOneLineErrorWhenRunCannotBeCreated() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
         assertThatThrownBy(() -> RunStore.at(file).create(SampleRuns.info()))
@@ -218,7 +218,7 @@ class RunStoreTest {
     }
 
     @Test
-    void replacesAFileAtomicallyAndLeavesNoOther() throws IOException {
+    void replacesFileWithoutLeavingTemporaryFiles() throws IOException {
         RunDirectory run = RunStore.at(directory).create(SampleRuns.info());
 
         run.writeReport("first");

@@ -9,12 +9,12 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.Copy;
-import io.schism.checkers.replica.Observation.Occasion;
-import io.schism.checkers.replica.Observation.Place;
-import io.schism.checkers.replica.Observation.Question;
-import io.schism.checkers.replica.Observation.Silence;
-import io.schism.checkers.replica.Observation.Standing;
+import io.schism.checkers.replica.Observation.AppliedRevision;
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.Query;
+import io.schism.checkers.replica.Observation.StateHash;
+import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.replica.Observation.Timing;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
@@ -48,7 +48,7 @@ class StoredRunTest {
     }
 
     @Test
-    void readsHowItWasStarted() {
+    void readsRunInfo() {
         RunInfo info = run.readInfo().orElseThrow();
 
         assertThat(info.workload()).isEqualTo("register");
@@ -76,7 +76,7 @@ class StoredRunTest {
     }
 
     @Test
-    void readsItsFaults() {
+    void readsFaults() {
         List<FaultWindow> faults = run.readFaults();
 
         assertThat(faults).extracting(FaultWindow::id).containsExactly(1L, 2L, 3L, 4L, 5L);
@@ -117,12 +117,12 @@ class StoredRunTest {
     }
 
     @Test
-    void readsItsVerdict() throws IOException {
+    void readsVerdict() throws IOException {
         CheckResult result = run.readVerdict().orElseThrow();
         History history = HistoryReader.read(run.historyFile());
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.contradictedAt()).hasValue(4_848_530_673L);
+        assertThat(result.firstViolationTime()).hasValue(4_848_530_673L);
         assertThat(result.parts())
                 .extracting(CheckResult::checker)
                 .containsExactly(
@@ -147,15 +147,15 @@ class StoredRunTest {
     }
 
     @Test
-    void readsWhatItsNodesSaid() throws IOException {
-        List<Observation> said = ObservationLog.read(run.replicasFile());
+    void readsObservationsAndRoles() throws IOException {
+        List<Observation> observations = ObservationLog.read(run.replicasFile());
 
-        assertThat(said)
+        assertThat(observations)
                 .hasSize(35)
                 .contains(
-                        new Standing(
+                        new Status(
                                 "n3",
-                                new Occasion(4_343_946_544L, 6_605_484_592L, false),
+                                new Timing(4_343_946_544L, 6_605_484_592L, false),
                                 true,
                                 false,
                                 2,
@@ -163,11 +163,12 @@ class StoredRunTest {
                                 "n1",
                                 20,
                                 19),
-                        new Copy("n3", new Occasion(13_493_748_268L, 14_091_730_910L, false), 16, -1, -1_093_791_864),
-                        new Place("n3", new Occasion(18_625_209_339L, 18_867_785_878L, true), 33, 16));
-        assertThat(said.get(0)).isInstanceOfSatisfying(Silence.class, silence -> {
-            assertThat(silence.question()).isEqualTo(Question.STANDING);
-            assertThat(silence.why()).startsWith("DEADLINE_EXCEEDED");
+                        new StateHash(
+                                "n3", new Timing(13_493_748_268L, 14_091_730_910L, false), 16, -1, -1_093_791_864),
+                        new AppliedRevision("n3", new Timing(18_625_209_339L, 18_867_785_878L, true), 33, 16));
+        assertThat(observations.get(0)).isInstanceOfSatisfying(NoResponse.class, silence -> {
+            assertThat(silence.query()).isEqualTo(Query.STATUS);
+            assertThat(silence.error()).startsWith("DEADLINE_EXCEEDED");
         });
         assertThat(run.readRoles())
                 .hasSize(16)
@@ -177,7 +178,7 @@ class StoredRunTest {
     }
 
     @Test
-    void readsWhatIsLeftOfADamagedFile() throws IOException {
+    void defaultsMissingPropertiesOfRunInfo() throws IOException {
         RunDirectory damaged = new RunDirectory(directory);
         Files.writeString(damaged.infoFile(), "{\"workload\":\"register\",\"seed\":7,\"new\":1}");
 

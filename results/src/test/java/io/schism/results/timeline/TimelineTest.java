@@ -7,7 +7,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.results.SampleRuns;
-import io.schism.results.figures.RecordedCall;
+import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,9 +42,10 @@ class TimelineTest {
 
     @Test
     void keepsEvidenceThatTheHistoryDoesNotHave() {
-        Operation strange = operation(99, 5, Type.OK, "read", 7L);
+        Operation foreignOperation = operation(99, 5, Type.OK, "read", 7L);
 
-        assertThat(EvidenceCalls.of(List.of(strange), HISTORY)).containsExactly(new RecordedCall(strange, strange));
+        assertThat(EvidenceCalls.of(List.of(foreignOperation), HISTORY))
+                .containsExactly(new RecordedCall(foreignOperation, foreignOperation));
     }
 
     @Test
@@ -104,7 +105,7 @@ class TimelineTest {
     }
 
     @Test
-    void describesCallsInFewWords() {
+    void formatsCallsCompactly() {
         assertThat(text("read", null, 3L)).isEqualTo("read → 3");
         assertThat(text("read", null, null)).isEqualTo("read → null");
         assertThat(text("write", 5L, 5L)).isEqualTo("write 5");
@@ -126,9 +127,9 @@ class TimelineTest {
         assertThat(text("write", "x".repeat(100_000), null)).hasSizeLessThan(300);
     }
 
-    private static String text(String f, @Nullable Object asked, @Nullable Object answer) {
+    private static String text(String f, @Nullable Object request, @Nullable Object response) {
         return OperationText.of(
-                new RecordedCall(operation(0, 0, Type.INVOKE, f, asked), operation(1, 0, Type.OK, f, answer)));
+                new RecordedCall(operation(0, 0, Type.INVOKE, f, request), operation(1, 0, Type.OK, f, response)));
     }
 
     @Test

@@ -22,7 +22,7 @@ class TrendTest {
             Path.of("target", "gallery", "runs-" + ProcessHandle.current().pid());
 
     @Test
-    void readsTheFiguresOfEachRunFromItsVerdict() throws IOException {
+    void readsMetricsOfEachRunFromItsVerdict() throws IOException {
         RunStore store = RunStore.at(RUNS);
         List<RunRecord> runs =
                 List.of(SampleRuns.valid(900), SampleRuns.invalid(1500), SampleRuns.unknown(), SampleRuns.crashed());

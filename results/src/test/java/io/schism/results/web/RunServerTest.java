@@ -74,15 +74,16 @@ class RunServerTest {
     }
 
     @Test
-    void showsNightsAndTheirRuns() throws IOException {
-        Path night = directory.resolve("runs/night/2026-12-17");
-        Path run = Files.createDirectories(night.resolve("runs/store/1/nodes"));
-        Files.writeString(night.resolve("night.jsonl"), "");
-        Files.writeString(night.resolve("night.html"), "<h1>Night</h1>");
+    void showsCampaignsAndTheirRuns() throws IOException {
+        Path campaign = directory.resolve("runs/night/2026-12-17");
+        Path run = Files.createDirectories(campaign.resolve("runs/store/1/nodes"));
+        Files.writeString(campaign.resolve("night.jsonl"), "");
+        Files.writeString(campaign.resolve("night.html"), "<h1>Night</h1>");
         Files.writeString(run.resolveSibling("report.html"), "<h1>Run</h1>");
         Files.writeString(run.resolve("report.html"), "<script>alert(1)</script>");
         Files.writeString(
-                Files.createDirectories(night.resolve("part-1/runs/store/2")).resolve("report.html"), "<h1>Part</h1>");
+                Files.createDirectories(campaign.resolve("part-1/runs/store/2")).resolve("report.html"),
+                "<h1>Part</h1>");
 
         assertThat(get("/")).contains("/runs/night/2026-12-17/night.html");
         assertThat(get("/runs/night/2026-12-17/night.html")).contains("text/html");
@@ -116,12 +117,13 @@ class RunServerTest {
         Path run = directory.resolve("runs").resolve(ID);
         Files.createSymbolicLink(run.resolve("link"), directory.resolve("secret"));
 
-        byte[] answer = raw("GET /zip/" + ID + ".zip HTTP/1.0\r\nHost: " + host() + "\r\n\r\n");
+        byte[] response = raw("GET /zip/" + ID + ".zip HTTP/1.0\r\nHost: " + host() + "\r\n\r\n");
 
-        String text = new String(answer, StandardCharsets.ISO_8859_1);
+        String text = new String(response, StandardCharsets.ISO_8859_1);
         int body = text.indexOf("\r\n\r\n") + 4;
         List<String> names = new ArrayList<>();
-        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(answer, body, answer.length - body))) {
+        try (ZipInputStream zip =
+                new ZipInputStream(new ByteArrayInputStream(response, body, response.length - body))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 names.add(entry.getName());
             }
@@ -166,9 +168,9 @@ class RunServerTest {
         Files.createSymbolicLink(runs.resolve("file"), directory.resolve("secret"));
         Files.writeString(runs.resolve("register/.hidden"), "secret");
 
-        String answer = get(path);
+        String response = get(path);
 
-        assertThat(answer).containsPattern("^HTTP/1.1 40[04] ").doesNotContain("\r\n\r\nsecret");
+        assertThat(response).containsPattern("^HTTP/1.1 40[04] ").doesNotContain("\r\n\r\nsecret");
     }
 
     @Test
@@ -221,7 +223,7 @@ class RunServerTest {
     }
 
     @Test
-    void saysInOneLineThatAPortIsTaken() {
+    void reportsOneLineErrorWhenPortIsInUse() {
         int port = server.address().getPort();
 
         assertThatThrownBy(() -> RunServer.start(RunStore.at(directory), port))

@@ -26,12 +26,12 @@ import java.util.stream.IntStream;
  */
 record BankClient(Transactions transactions, boolean guarded) implements Client {
     static final int ACCOUNTS = 8;
-    private static final long AT_FIRST = 20;
+    private static final long INITIAL_BALANCE = 20;
 
     /** Returns the balance of each account before any transfer. */
     static Map<String, Object> initialBalances() {
         Map<String, Object> balances = new TreeMap<>();
-        IntStream.range(0, ACCOUNTS).forEach(account -> balances.put(String.valueOf(account), AT_FIRST));
+        IntStream.range(0, ACCOUNTS).forEach(account -> balances.put(String.valueOf(account), INITIAL_BALANCE));
         return balances;
     }
 
@@ -40,7 +40,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         return switch (invocation.f()) {
             case BankWorkload.READ -> Outcome.ok(balances());
             case BankWorkload.TRANSFER -> transfer((Map<?, ?>) Objects.requireNonNull(invocation.value(), "transfer"));
-            default -> throw Client.unknown(invocation);
+            default -> throw Client.unknownOperation(invocation);
         };
     }
 
@@ -52,7 +52,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
             // Pass non-numeric values through, so that the checker reports them.
             balances.put(
                     String.valueOf(account),
-                    read.get(account).map(found -> Numbers.of(found.value())).orElse(AT_FIRST));
+                    read.get(account).map(found -> Numbers.of(found.value())).orElse(INITIAL_BALANCE));
         }
         return balances;
     }
@@ -62,18 +62,18 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         String from = key(field(transfer, "from"));
         String to = key(field(transfer, "to"));
         long amount = (Long) field(transfer, "amount");
-        List<Optional<Versioned>> read = StoreException.harmless(() -> transactions.get(List.of(from, to)));
-        long left = balance(read.get(0)) - amount;
-        if (left < 0) {
+        List<Optional<Versioned>> read = StoreException.beforeWrite(() -> transactions.get(List.of(from, to)));
+        long remaining = balance(read.get(0)) - amount;
+        if (remaining < 0) {
             return Outcome.fail("insufficient funds");
         }
         List<Comparison> guards = guarded
                 ? List.of(Transactions.unchanged(from, read.get(0)), Transactions.unchanged(to, read.get(1)))
                 : List.of();
         List<StoreRequest> puts = List.of(
-                new Put(from, String.valueOf(left)), new Put(to, String.valueOf(balance(read.get(1)) + amount)));
-        boolean done = transactions.run(new Txn(guards, puts)).succeeded();
-        return done ? Outcome.ok(transfer) : Outcome.conflict("concurrent update");
+                new Put(from, String.valueOf(remaining)), new Put(to, String.valueOf(balance(read.get(1)) + amount)));
+        boolean succeeded = transactions.run(new Txn(guards, puts)).succeeded();
+        return succeeded ? Outcome.ok(transfer) : Outcome.conflict("concurrent update");
     }
 
     private static Object field(Map<?, ?> transfer, String name) {
@@ -85,7 +85,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
     }
 
     private static long balance(Optional<Versioned> read) {
-        return read.map(found -> Long.parseLong(found.value())).orElse(AT_FIRST);
+        return read.map(found -> Long.parseLong(found.value())).orElse(INITIAL_BALANCE);
     }
 
     @Override

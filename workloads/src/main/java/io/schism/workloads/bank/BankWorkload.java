@@ -23,7 +23,7 @@ public final class BankWorkload implements SessionWorkload {
     static final String TRANSFER = "transfer";
     static final String READ = "read";
 
-    private static final int LARGEST = 5;
+    private static final int MAX_AMOUNT = 5;
     private static final Task READ_ALL = Task.of(READ, null);
 
     private final boolean guarded;
@@ -65,42 +65,42 @@ public final class BankWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new BankClient(session.need(Transactions.class), guarded);
+        return new BankClient(session.require(Transactions.class), guarded);
     }
 
     /** Starts with one successful read, so that the history shows the initial balances. */
     @Override
     public Generator generator(WorkloadOptions options) {
-        return Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), mixed());
+        return Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), readsAndTransfers());
     }
 
     /** Returns an even mix of reads and transfers between two distinct accounts. */
-    private static Generator mixed() {
+    private static Generator readsAndTransfers() {
         return Generators.repeat(random -> {
             if (random.nextBoolean()) {
                 return READ_ALL;
             }
             long from = random.nextInt(BankClient.ACCOUNTS);
             long to = (from + 1 + random.nextInt(BankClient.ACCOUNTS - 1)) % BankClient.ACCOUNTS;
-            long amount = 1L + random.nextInt(LARGEST);
+            long amount = 1L + random.nextInt(MAX_AMOUNT);
             return Task.of(TRANSFER, new TreeMap<>(Map.of("from", from, "to", to, "amount", amount)));
         });
     }
 
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.everywhere(List.of(READ_ALL), options.nodes());
+        return FinalReads.onEveryNode(List.of(READ_ALL), options.nodes());
     }
 
     @Override
     public Set<CheckerOptions.Name> checkerOptions() {
-        return CheckerOptions.Name.OF_BANK;
+        return CheckerOptions.Name.BANK_OPTIONS;
     }
 
     @Override

@@ -31,7 +31,7 @@ public final class Workloads {
             TransactionWorkload.wr(),
             SetWorkload.stored(),
             SetWorkload.cached(),
-            SetWorkload.carelesslyCached(),
+            SetWorkload.naivelyCached(),
             new CounterWorkload(),
             new UniqueIdsWorkload(),
             new QueueWorkload(),

@@ -23,7 +23,7 @@ public interface Client extends AutoCloseable {
     default void close() {}
 
     /** Returns the exception to throw for an operation that the workload does not define. */
-    static IllegalArgumentException unknown(Operation invocation) {
+    static IllegalArgumentException unknownOperation(Operation invocation) {
         return new IllegalArgumentException("this workload has no operation '" + invocation.f() + "'");
     }
 }

@@ -1,12 +1,12 @@
 package io.schism.workloads.client;
 
 import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.workloads.client.KeyValue.Versioned;
 import java.util.List;
 import java.util.Objects;
@@ -23,37 +23,37 @@ public interface GuardedObjects {
      *
      * @param lease the lease to attach, or 0 for none
      */
-    Attempt create(String key, String value, long lease);
+    WriteResult create(String key, String value, long lease);
 
     /** Replaces the object if its mod_revision is {@code expected}. */
-    Attempt update(String key, String value, long expected);
+    WriteResult update(String key, String value, long expected);
 
     /** Deletes the object if its mod_revision is {@code expected}. */
-    Attempt delete(String key, long expected);
+    WriteResult delete(String key, long expected);
 
     /** Returns the store's current revision, by reading the prefix as a key. */
-    long newest(String prefix);
+    long currentRevision(String prefix);
 
     /**
      * The result of a guarded write.
      *
-     * @param done whether the write was applied; false is a definite failure
+     * @param applied whether the write was applied; false is a definite failure
      * @param revision the revision of the write, or 0 if it was not applied
      * @param found after a failed update or delete, the current object, or empty if there is none
      */
-    record Attempt(boolean done, long revision, Optional<Versioned> found) {
-        public Attempt {
+    record WriteResult(boolean applied, long revision, Optional<Versioned> found) {
+        public WriteResult {
             Objects.requireNonNull(found, "found");
         }
 
         /** Returns the result of a write that was applied. */
-        public static Attempt done(long revision) {
-            return new Attempt(true, revision, Optional.empty());
+        public static WriteResult applied(long revision) {
+            return new WriteResult(true, revision, Optional.empty());
         }
 
         /** Returns the result of a write whose guard failed. */
-        public static Attempt refused(Optional<Versioned> found) {
-            return new Attempt(false, 0, found);
+        public static WriteResult rejected(Optional<Versioned> found) {
+            return new WriteResult(false, 0, found);
         }
     }
 
@@ -61,31 +61,32 @@ public interface GuardedObjects {
     static GuardedObjects in(Transactions store) {
         return new GuardedObjects() {
             @Override
-            public Attempt create(String key, String value, long lease) {
+            public WriteResult create(String key, String value, long lease) {
                 return write(key, 0, new Put(key, value, lease, false), List.of());
             }
 
             @Override
-            public Attempt update(String key, String value, long expected) {
+            public WriteResult update(String key, String value, long expected) {
                 return write(key, expected, new Put(key, value), List.of(new Get(key)));
             }
 
             @Override
-            public Attempt delete(String key, long expected) {
+            public WriteResult delete(String key, long expected) {
                 return write(key, expected, new Delete(key), List.of(new Get(key)));
             }
 
-            private Attempt write(String key, long expected, StoreRequest write, List<StoreRequest> otherwise) {
-                Decided decided =
-                        store.run(new Txn(List.of(Comparison.writtenAt(key, expected)), List.of(write), otherwise));
-                return decided.succeeded()
-                        ? Attempt.done(decided.position())
-                        : Attempt.refused(decided.answers().stream().findFirst().flatMap(Versioned::read));
+            private WriteResult write(String key, long expected, StoreRequest write, List<StoreRequest> otherwise) {
+                TxnResult response =
+                        store.run(new Txn(List.of(Comparison.modRevisionIs(key, expected)), List.of(write), otherwise));
+                return response.succeeded()
+                        ? WriteResult.applied(response.revision())
+                        : WriteResult.rejected(
+                                response.responses().stream().findFirst().flatMap(Versioned::read));
             }
 
             @Override
-            public long newest(String prefix) {
-                return store.run(Txn.of(new Get(prefix))).position();
+            public long currentRevision(String prefix) {
+                return store.run(Txn.of(new Get(prefix))).revision();
             }
         };
     }

@@ -1,9 +1,9 @@
 package io.schism.workloads.client;
 
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Found;
 import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.GetResult;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -27,12 +27,12 @@ public interface KeyValue {
     record Versioned(String value, long version, long revision) {
         /** Converts the entry of an existing key. */
         public static Versioned of(Entry entry) {
-            return new Versioned(Objects.requireNonNull(entry.value(), "value"), entry.version(), entry.modified());
+            return new Versioned(Objects.requireNonNull(entry.value(), "value"), entry.version(), entry.modRevision());
         }
 
         /** Extracts the value from the response to a single-key {@link StoreRequest.Get}. */
-        public static Optional<Versioned> read(StoreAnswer answer) {
-            return ((Found) answer).entries().stream().findFirst().map(Versioned::of);
+        public static Optional<Versioned> read(StoreResponse response) {
+            return ((GetResult) response).entries().stream().findFirst().map(Versioned::of);
         }
     }
 }

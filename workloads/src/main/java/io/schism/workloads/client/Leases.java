@@ -31,18 +31,18 @@ public interface Leases {
     void grantAll(List<Long> leases, Duration timeToLive);
 
     /** Sends one keep-alive for each lease concurrently. */
-    Renewal keepAliveAll(List<Long> leases);
+    KeepAliveResult keepAliveAll(List<Long> leases);
 
     /** Revokes the leases concurrently, ignoring those that no longer exist. */
-    Stand revokeAll(List<Long> leases);
+    Header revokeAll(List<Long> leases);
 
     /**
      * The result of a batch of keep-alives.
      *
      * @param gone the leases that had already expired or been revoked
      */
-    record Renewal(Set<Long> gone, Stand stand) {
-        public Renewal {
+    record KeepAliveResult(Set<Long> gone, Header header) {
+        public KeepAliveResult {
             gone = Set.copyOf(gone);
         }
     }
@@ -53,7 +53,7 @@ public interface Leases {
      * @param term the leader's term, or 0 if it is unknown or changed during the batch
      * @param revision the store's revision
      */
-    record Stand(long term, long revision) {
+    record Header(long term, long revision) {
         /** Returns a mutable map in the form that the lease checker reads from a completion. */
         public Map<String, Object> json() {
             return new TreeMap<>(Map.of("at", revision, "term", term));

@@ -1,10 +1,10 @@
 package io.schism.workloads.client;
 
 import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,23 +33,23 @@ public final class Locks {
 
     /** Acquires the lock unconditionally, displacing any holder, and returns the token. */
     public long takeOver(String name, String owner) {
-        return transactions.run(Txn.of(new Put(name, owner))).position();
+        return transactions.run(Txn.of(new Put(name, owner))).revision();
     }
 
     /**
      * Takes over the lock from a holder that is presumed dead.
      *
-     * @param dead the token of that holder
+     * @param deadToken the token of that holder
      * @return the new token, or empty if that holder no longer has the lock
      */
-    public OptionalLong takeOver(String name, String owner, long dead) {
-        return token(transactions.run(Txn.of(new Put(name, owner)).onlyIf(Comparison.writtenAt(name, dead))));
+    public OptionalLong takeOver(String name, String owner, long deadToken) {
+        return token(transactions.run(Txn.of(new Put(name, owner)).onlyIf(Comparison.modRevisionIs(name, deadToken))));
     }
 
     /** Releases the lock. Returns false if it is no longer held with this token. */
     public boolean release(String name, long token) {
         return transactions
-                .run(Txn.of(new Delete(name)).onlyIf(Comparison.writtenAt(name, token)))
+                .run(Txn.of(new Delete(name)).onlyIf(Comparison.modRevisionIs(name, token)))
                 .succeeded();
     }
 
@@ -58,8 +58,8 @@ public final class Locks {
         return transactions.get(name).map(value -> new Holder(value.value(), value.revision()));
     }
 
-    private static OptionalLong token(Decided taking) {
-        return taking.succeeded() ? OptionalLong.of(taking.position()) : OptionalLong.empty();
+    private static OptionalLong token(TxnResult response) {
+        return response.succeeded() ? OptionalLong.of(response.revision()) : OptionalLong.empty();
     }
 
     /**

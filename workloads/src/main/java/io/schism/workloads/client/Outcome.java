@@ -49,7 +49,7 @@ public record Outcome(
     }
 
     /** Returns a failure that the client decided without sending a request. It says nothing about availability. */
-    public static Outcome unasked(String error) {
+    public static Outcome skipped(String error) {
         return fail(ErrorKind.SKIPPED, "skipped: " + error);
     }
 
@@ -69,8 +69,8 @@ public record Outcome(
     }
 
     /** Returns a copy that records the value that the operation attempted. */
-    public Outcome about(Object what) {
-        return new Outcome(type, Objects.requireNonNull(what, "what"), error, errorKind, refused);
+    public Outcome withValue(Object attempted) {
+        return new Outcome(type, Objects.requireNonNull(attempted, "attempted"), error, errorKind, refused);
     }
 
     /**
@@ -89,9 +89,9 @@ public record Outcome(
      */
     public static Outcome of(Throwable thrown, boolean readOnly) {
         if (!(thrown instanceof StoreException store)) {
-            return info(words(thrown.getClass().getSimpleName(), thrown.getMessage()));
+            return info(describe(thrown.getClass().getSimpleName(), thrown.getMessage()));
         }
-        String error = words(word(store.kind()), store.getMessage());
+        String error = describe(id(store.kind()), store.getMessage());
         ErrorKind kind = store.kind().errorKind();
         return readOnly || store.definite() ? refused(kind, error) : info(kind, error);
     }
@@ -101,11 +101,11 @@ public record Outcome(
         return completion.errorKind() == kind.errorKind();
     }
 
-    private static String word(StoreException.Kind kind) {
+    private static String id(StoreException.Kind kind) {
         return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static String words(String kind, @Nullable String message) {
+    private static String describe(String kind, @Nullable String message) {
         return message == null || message.isBlank() ? kind : kind + ": " + message;
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.StoreAnswer.Found;
+import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.workloads.client.KeyValue.Versioned;
 import java.util.List;
 
@@ -21,11 +21,11 @@ public interface Ranges {
         }
 
         /** Converts a range response. */
-        public static View of(Found found) {
+        public static View of(GetResult found) {
             return new View(
-                    found.position(),
+                    found.revision(),
                     found.entries().stream()
-                            .map(each -> new Entry(each.key(), each.created(), Versioned.of(each)))
+                            .map(each -> new Entry(each.key(), each.createRevision(), Versioned.of(each)))
                             .toList());
         }
     }

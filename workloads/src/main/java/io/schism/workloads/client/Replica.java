@@ -4,21 +4,21 @@ import io.schism.checkers.replica.Observation;
 import java.util.Optional;
 
 /**
- * Inspects the local state of the node that a session is pinned to. Only {@link #place} goes through consensus. All
+ * Inspects the local state of the node that a session is pinned to. Only {@link #appliedState} goes through consensus. All
  * methods throw {@link StoreException} on failure.
  */
 public interface Replica {
     /** Returns the node's current status. */
-    Standing standing();
+    NodeStatus status();
 
     /** Returns the hash of the node's state at the revision, or empty if the revision is in the future or compacted. */
-    Optional<Digest> digest(long position);
+    Optional<Digest> digest(long revision);
 
     /**
      * Returns the node's applied index together with the matching revision. Empty if the two cannot be shown to match,
      * or if the system's revision is the log index itself. Call this only after all clients have stopped writing.
      */
-    default Optional<Place> place() {
+    default Optional<AppliedState> appliedState() {
         return Optional.empty();
     }
 
@@ -26,9 +26,9 @@ public interface Replica {
      * A log index and the revision that results from applying it.
      *
      * @param appliedIndex the index of the last applied log entry
-     * @param position the revision after that entry, in the unit of {@link Replica#digest}
+     * @param revision the revision after that entry, in the unit of {@link Replica#digest}
      */
-    record Place(long appliedIndex, long position) {}
+    record AppliedState(long appliedIndex, long revision) {}
 
     /**
      * The status of a node.
@@ -36,46 +36,46 @@ public interface Replica {
      * @param node the node's name
      * @param coherent whether term, vote and leadership were read atomically, and the term is the one that must survive
      *     a restart; otherwise they are only hints
-     * @param leads whether the node is the leader in this term
+     * @param isLeader whether the node is the leader in this term
      * @param term the current term
      * @param vote the node it voted for in this term; empty if it has not voted or the system does not report votes
      * @param leader the leader, if the node knows one
      * @param commitIndex the last log index known to be committed, or -1 if the system does not report it
      * @param appliedIndex the last applied log index; may have been read after {@code commitIndex}
-     * @param position the node's revision, as {@link Replica#digest} expects it: the applied index for Ratis, the store
+     * @param revision the node's revision, as {@link Replica#digest} expects it: the applied index for Ratis, the store
      *     revision for etcd
      */
-    record Standing(
+    record NodeStatus(
             String node,
             boolean coherent,
-            boolean leads,
+            boolean isLeader,
             long term,
             Optional<String> vote,
             Optional<String> leader,
             long commitIndex,
             long appliedIndex,
-            long position) {
+            long revision) {
         /** Returns the status of a node that reports only its revision. */
-        public static Standing ofCopy(String node, long position) {
-            return new Standing(
+        public static NodeStatus ofRevision(String node, long revision) {
+            return new NodeStatus(
                     node,
                     false,
                     false,
                     0,
                     Optional.empty(),
                     Optional.empty(),
-                    Observation.Standing.UNTOLD,
-                    position,
-                    position);
+                    Observation.Status.NOT_REPORTED,
+                    revision,
+                    revision);
         }
     }
 
     /**
      * A hash of a node's state. Two nodes with different hashes for the same revision and base have diverged.
      *
-     * @param position the revision that was hashed
+     * @param revision the revision that was hashed
      * @param base the compaction revision at which the hash starts; only hashes with the same base are comparable
      * @param value the hash
      */
-    record Digest(long position, long base, long value) {}
+    record Digest(long revision, long base, long value) {}
 }

@@ -2,12 +2,7 @@ package io.schism.workloads.client;
 
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Keys;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Written;
+import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Delete;
@@ -15,6 +10,11 @@ import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,40 +29,40 @@ import java.util.Optional;
  */
 public final class RequestInterpreter {
     private final Keyspace keys;
-    private final long position;
+    private final long revision;
     /** The original entries of the keys that this request has modified. */
     private final Map<String, Optional<Entry>> before = new HashMap<>();
 
     /** The key-value state of a system. */
     public interface Keyspace {
         /** Returns the current entries in the range, in key order. */
-        List<Entry> range(Keys wanted);
+        List<Entry> range(KeyRange keyRange);
 
         /**
          * Returns the entries in the range at a past revision, in key order, or empty if that revision is compacted.
          */
-        Optional<List<Entry>> rangeAt(Keys wanted, long position);
+        Optional<List<Entry>> rangeAt(KeyRange keyRange, long revision);
 
         /** Writes or deletes a key. */
         void change(Entry change);
     }
 
-    private RequestInterpreter(Keyspace keys, long position) {
+    private RequestInterpreter(Keyspace keys, long revision) {
         this.keys = keys;
-        this.position = position;
+        this.revision = revision;
     }
 
     /**
      * Executes the request.
      *
-     * @param position the revision to assign to the request's writes and its response
+     * @param revision the revision to assign to the request's writes and its response
      * @throws StoreException if the request is unsupported, or reads a compacted or future revision
      */
-    public static StoreAnswer run(StoreRequest request, Keyspace keys, long position) {
-        return new RequestInterpreter(keys, position).run(request);
+    public static StoreResponse run(StoreRequest request, Keyspace keys, long revision) {
+        return new RequestInterpreter(keys, revision).run(request);
     }
 
-    private StoreAnswer run(StoreRequest request) {
+    private StoreResponse run(StoreRequest request) {
         if (request instanceof Get get) {
             return get(get);
         }
@@ -70,20 +70,20 @@ public final class RequestInterpreter {
             Entry old = get(put.key()).orElse(null);
             change(new Entry(
                     put.key(),
-                    position,
+                    revision,
                     put.value(),
                     old == null ? 1 : old.version() + 1,
-                    old == null ? position : old.created(),
+                    old == null ? revision : old.createRevision(),
                     put.lease()));
-            return new Written(position, put.previous() ? old : null);
+            return new PutResult(revision, put.previous() ? old : null);
         }
         if (request instanceof Append append) {
             return run(append.after(get(append.key()).orElse(null)));
         }
         if (request instanceof Delete delete) {
             List<Entry> old = keys.range(delete.keys());
-            old.forEach(entry -> change(Entry.deletion(entry.key(), position)));
-            return new Deleted(position, old.size(), delete.previous() ? old : List.of());
+            old.forEach(entry -> change(Entry.deletion(entry.key(), revision)));
+            return new DeleteResult(revision, old.size(), delete.previous() ? old : List.of());
         }
         if (request instanceof Txn txn) {
             return run(txn);
@@ -92,13 +92,13 @@ public final class RequestInterpreter {
                 Kind.INVALID_REQUEST, "this system does not support " + request.f() + " requests", null);
     }
 
-    private StoreAnswer run(Txn txn) {
+    private StoreResponse run(Txn txn) {
         boolean holds = txn.comparisons().stream().allMatch(this::holds);
-        List<StoreAnswer> answers = new ArrayList<>();
+        List<StoreResponse> responses = new ArrayList<>();
         for (StoreRequest step : holds ? txn.then() : txn.otherwise()) {
-            answers.add(run(step));
+            responses.add(run(step));
         }
-        return new Decided(position, holds, answers);
+        return new TxnResult(revision, holds, responses);
     }
 
     /** Evaluates a comparison against the state before the outermost request. */
@@ -106,12 +106,12 @@ public final class RequestInterpreter {
         List<Entry> old = new ArrayList<>(keys.range(comparison.keys()));
         old.removeIf(entry -> before.containsKey(entry.key()));
         before.forEach((key, entry) ->
-                entry.filter(had -> comparison.keys().contains(key)).ifPresent(old::add));
+                entry.filter(original -> comparison.keys().contains(key)).ifPresent(old::add));
         return comparison.holdsForAll(old);
     }
 
     private Optional<Entry> get(String key) {
-        return keys.range(Keys.one(key)).stream().findFirst();
+        return keys.range(KeyRange.one(key)).stream().findFirst();
     }
 
     private void change(Entry change) {
@@ -119,11 +119,11 @@ public final class RequestInterpreter {
         keys.change(change);
     }
 
-    private StoreAnswer get(Get get) {
-        if (get.at() > position) {
+    private StoreResponse get(Get get) {
+        if (get.at() > revision) {
             throw new StoreException(
                     Kind.INVALID_REQUEST,
-                    "revision " + get.at() + " is a future revision; the current revision is " + position,
+                    "revision " + get.at() + " is a future revision; the current revision is " + revision,
                     null);
         }
         List<Entry> all = get.at() == 0
@@ -132,7 +132,7 @@ public final class RequestInterpreter {
                         .orElseThrow(() -> new StoreException(
                                 Kind.COMPACTED, "revision " + get.at() + " has been compacted", null));
         if (get.part() == Part.COUNT) {
-            return new Found(position, all.size(), false, List.of());
+            return new GetResult(revision, all.size(), false, List.of());
         }
         List<Entry> sorted = new ArrayList<>(all);
         if (get.order() != null) {
@@ -140,13 +140,11 @@ public final class RequestInterpreter {
             sorted.sort(get.order().descending() ? comparator.reversed() : comparator);
         }
         boolean more = get.limit() > 0 && sorted.size() > get.limit();
-        List<Entry> shown = more ? sorted.subList(0, (int) get.limit()) : sorted;
-        return new Found(
-                position,
+        List<Entry> page = more ? sorted.subList(0, (int) get.limit()) : sorted;
+        return new GetResult(
+                revision,
                 all.size(),
                 more,
-                get.part() == Part.KEYS
-                        ? shown.stream().map(Entry::withoutValue).toList()
-                        : List.copyOf(shown));
+                get.part() == Part.KEYS ? page.stream().map(Entry::withoutValue).toList() : List.copyOf(page));
     }
 }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * never at 0. Not thread-safe, except for {@link #close}.
  */
 public final class ResumingWatch implements AutoCloseable {
-    private static final Duration SILENCE = Duration.ofMillis(300);
-    private static final int MOST_BATCHES = 50;
-    private static final int LAST_SILENCES = 4;
+    private static final Duration IDLE_TIMEOUT = Duration.ofMillis(300);
+    private static final int MAX_BATCHES = 50;
+    private static final int MAX_IDLE_POLLS = 4;
     /** Shorter than the engine's operation timeout, because the events of an abandoned operation are not recorded. */
-    private static final Duration LONGEST = Duration.ofMillis(1_500);
+    private static final Duration OPERATION_TIME_LIMIT = Duration.ofMillis(1_500);
 
     private final Watches watches;
     private final String prefix;
@@ -36,7 +36,7 @@ public final class ResumingWatch implements AutoCloseable {
     }
 
     /** Returns whether the watch has a revision to resume from. */
-    public boolean begun() {
+    public boolean started() {
         return next > 0;
     }
 
@@ -46,14 +46,14 @@ public final class ResumingWatch implements AutoCloseable {
     }
 
     /** Closes the stream, so that the next call starts at the given revision. */
-    public void beginAt(long revision) {
+    public void startAt(long revision) {
         close();
         next = revision;
     }
 
     /** Closes the stream and clears the start revision. */
-    public void forget() {
-        beginAt(0);
+    public void reset() {
+        startAt(0);
     }
 
     /**
@@ -61,16 +61,16 @@ public final class ResumingWatch implements AutoCloseable {
      *
      * @throws StoreException if the stream has ended; earlier responses have been passed on
      */
-    public void follow(Consumer<Batch> taker) {
-        long end = System.nanoTime() + LONGEST.toNanos();
+    public void follow(Consumer<Batch> consumer) {
+        long deadline = System.nanoTime() + OPERATION_TIME_LIMIT.toNanos();
         Watches.Watch open = open();
         try {
-            for (int batches = 0; batches < MOST_BATCHES && System.nanoTime() < end; batches++) {
-                Optional<Batch> batch = open.next(SILENCE);
+            for (int batches = 0; batches < MAX_BATCHES && System.nanoTime() < deadline; batches++) {
+                Optional<Batch> batch = open.next(IDLE_TIMEOUT);
                 if (batch.isEmpty()) {
                     return;
                 }
-                hand(batch.get(), taker);
+                deliver(batch.get(), consumer);
             }
         } catch (StoreException e) {
             close();
@@ -85,26 +85,26 @@ public final class ResumingWatch implements AutoCloseable {
      * @return whether the watch reached the revision
      * @throws StoreException if the stream has ended; earlier responses have been passed on
      */
-    public boolean catchUp(long revision, Consumer<Batch> taker) {
+    public boolean catchUp(long revision, Consumer<Batch> consumer) {
         if (next > revision) {
             return true;
         }
-        long end = System.nanoTime() + LONGEST.toNanos();
+        long deadline = System.nanoTime() + OPERATION_TIME_LIMIT.toNanos();
         Watches.Watch open = open();
         try {
-            int silences = 0;
+            int idlePolls = 0;
             // Poll at least once, even if opening the stream used up the time.
             do {
-                Optional<Batch> batch = open.next(SILENCE);
+                Optional<Batch> batch = open.next(IDLE_TIMEOUT);
                 if (batch.isPresent()) {
-                    silences = 0;
-                    hand(batch.get(), taker);
+                    idlePolls = 0;
+                    deliver(batch.get(), consumer);
                 } else {
-                    silences++;
+                    idlePolls++;
                     // The watch may already be up to date, if the remaining revisions changed only other keys.
                     open.requestProgress();
                 }
-            } while (next <= revision && silences < LAST_SILENCES && System.nanoTime() < end);
+            } while (next <= revision && idlePolls < MAX_IDLE_POLLS && System.nanoTime() < deadline);
         } catch (StoreException e) {
             close();
             throw e;
@@ -121,12 +121,12 @@ public final class ResumingWatch implements AutoCloseable {
         return open;
     }
 
-    private void hand(Batch batch, Consumer<Batch> taker) {
+    private void deliver(Batch batch, Consumer<Batch> consumer) {
         if (batch.progress()) {
             next = Math.max(next, batch.revision() + 1);
         }
         batch.events().forEach(event -> next = Math.max(next, event.revision() + 1));
-        taker.accept(batch);
+        consumer.accept(batch);
     }
 
     @Override

@@ -8,15 +8,15 @@ import java.util.Optional;
  */
 public interface Session extends AutoCloseable {
     /** Returns the given capability, such as {@code KeyValue.class}, or empty if the system lacks it. */
-    <T> Optional<T> ability(Class<T> type);
+    <T> Optional<T> capability(Class<T> type);
 
     /**
      * Returns a capability that the system is known to have.
      *
      * @throws java.util.NoSuchElementException if the system lacks it
      */
-    default <T> T need(Class<T> type) {
-        return ability(type).orElseThrow();
+    default <T> T require(Class<T> type) {
+        return capability(type).orElseThrow();
     }
 
     @Override

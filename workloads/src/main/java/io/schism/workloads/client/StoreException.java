@@ -37,7 +37,7 @@ public final class StoreException extends RuntimeException {
      * Runs a step without side effects, before the operation has written anything. If the step fails, the operation had
      * no effect, so the error is rethrown as {@link #definite}.
      */
-    public static <T> T harmless(Supplier<T> step) {
+    public static <T> T beforeWrite(Supplier<T> step) {
         try {
             return step.get();
         } catch (StoreException e) {
@@ -49,7 +49,7 @@ public final class StoreException extends RuntimeException {
      * Runs a step after the operation has already written something. If the step fails, the operation still had an
      * effect, so the error is rethrown as not {@link #definite}.
      */
-    public static <T> T halfway(Supplier<T> step) {
+    public static <T> T afterWrite(Supplier<T> step) {
         try {
             return step.get();
         } catch (StoreException e) {

@@ -1,11 +1,11 @@
 package io.schism.workloads.client;
 
 import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,17 +15,17 @@ import java.util.Optional;
  */
 public interface Transactions extends KeyValue {
     /** Runs the transaction atomically at a single revision. A failed comparison is a definite result. */
-    Decided run(Txn transaction);
+    TxnResult run(Txn transaction);
 
     /**
      * Returns whether the store supports {@link StoreRequest.Append}. If not, read the value and {@link #replace} it.
      */
-    boolean appends();
+    boolean supportsAppend();
 
     /** Reads the keys at a single revision. */
     default List<Optional<Versioned>> get(List<String> keys) {
         List<StoreRequest> reads = keys.stream().<StoreRequest>map(Get::new).toList();
-        return run(new Txn(List.of(), reads)).answers().stream()
+        return run(new Txn(List.of(), reads)).responses().stream()
                 .map(Versioned::read)
                 .toList();
     }
@@ -37,7 +37,7 @@ public interface Transactions extends KeyValue {
 
     @Override
     default long put(String key, String value) {
-        return run(Txn.of(new Put(key, value))).position();
+        return run(Txn.of(new Put(key, value))).revision();
     }
 
     @Override
@@ -53,6 +53,7 @@ public interface Transactions extends KeyValue {
 
     /** Returns a comparison that holds if the key is unchanged since {@code read}, or still absent if that is empty. */
     static Comparison unchanged(String key, Optional<Versioned> read) {
-        return read.map(value -> Comparison.writtenAt(key, value.revision())).orElseGet(() -> Comparison.absent(key));
+        return read.map(value -> Comparison.modRevisionIs(key, value.revision()))
+                .orElseGet(() -> Comparison.absent(key));
     }
 }

@@ -23,7 +23,7 @@ public interface Watches {
      * Starts a watch as a Kubernetes API server does: with prev_kv, and canceled by the server if it has no leader for
      * a while. The default implementation does not require a leader.
      */
-    default Watch watchWhileLed(String prefix, long fromRevision) {
+    default Watch watchRequiringLeader(String prefix, long fromRevision) {
         return watch(prefix, fromRevision, true);
     }
 
@@ -35,7 +35,7 @@ public interface Watches {
          * @throws StoreException if the stream has ended and all earlier responses have been returned; the kind is
          *     {@link StoreException.Kind#COMPACTED} if the requested revision has been compacted
          */
-        Optional<Batch> next(Duration within);
+        Optional<Batch> next(Duration timeout);
 
         /** Requests a progress notification, which arrives as a {@link Batch} without events. */
         void requestProgress();
@@ -83,15 +83,15 @@ public interface Watches {
      */
     record Event(String key, Optional<Versioned> value, long revision, boolean created, Optional<Versioned> previous) {
         private Map<String, Object> json() {
-            Map<String, Object> written =
+            Map<String, Object> fields =
                     new TreeMap<>(Map.of("type", deleted() ? "delete" : "put", "key", key, "revision", revision));
-            value.ifPresent(now -> {
-                written.put("value", now.value());
-                written.put("version", now.version());
-                written.put("create", created);
+            value.ifPresent(current -> {
+                fields.put("value", current.value());
+                fields.put("version", current.version());
+                fields.put("create", created);
             });
-            previous.ifPresent(before -> written.put("previous", before.value()));
-            return written;
+            previous.ifPresent(before -> fields.put("previous", before.value()));
+            return fields;
         }
 
         /** Returns whether the event deleted the key. */

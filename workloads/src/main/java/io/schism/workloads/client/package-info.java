@@ -1,5 +1,5 @@
 /**
- * The interfaces through which workloads use a system. {@link io.schism.workloads.client.Stores} opens a
+ * The interfaces through which workloads use a system. {@link io.schism.workloads.client.SessionFactory} opens a
  * {@link io.schism.workloads.client.Session} that is pinned to one node and exposes capabilities such as
  * {@link io.schism.workloads.client.KeyValue}. They report every error as a
  * {@link io.schism.workloads.client.StoreException}.

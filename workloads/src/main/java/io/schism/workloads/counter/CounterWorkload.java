@@ -29,7 +29,7 @@ public final class CounterWorkload implements SessionWorkload {
     private static final String ADD = "add";
     private static final String READ = "read";
     private static final int COUNTERS = 5;
-    private static final int LARGEST = 5;
+    private static final int MAX_INCREMENT = 5;
 
     @Override
     public String name() {
@@ -48,13 +48,13 @@ public final class CounterWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new CounterClient(session.need(Transactions.class));
+        return new CounterClient(session.require(Transactions.class));
     }
 
     @Override
@@ -63,13 +63,13 @@ public final class CounterWorkload implements SessionWorkload {
             Long counter = (long) random.nextInt(COUNTERS);
             return random.nextBoolean()
                     ? new Task(READ, counter, null)
-                    : new Task(ADD, counter, 1L + random.nextInt(LARGEST));
+                    : new Task(ADD, counter, 1L + random.nextInt(MAX_INCREMENT));
         });
     }
 
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.everywhere(
+        return FinalReads.onEveryNode(
                 LongStream.range(0, COUNTERS)
                         .mapToObj(counter -> new Task(READ, counter, null))
                         .toList(),
@@ -94,12 +94,12 @@ public final class CounterWorkload implements SessionWorkload {
             return switch (invocation.f()) {
                 case READ -> Outcome.ok(value(store.get(key)));
                 case ADD -> add(key, (Long) Objects.requireNonNull(invocation.value(), "amount"));
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
         private Outcome add(String key, Long amount) {
-            Optional<Versioned> before = StoreException.harmless(() -> store.get(key));
+            Optional<Versioned> before = StoreException.beforeWrite(() -> store.get(key));
             if (!(value(before) instanceof Long number)) {
                 return Outcome.fail("counter is not a number: " + value(before));
             }

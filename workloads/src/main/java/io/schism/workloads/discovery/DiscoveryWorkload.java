@@ -16,7 +16,7 @@ import io.schism.workloads.client.Watches;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
-import io.schism.workloads.lease.CalmLease;
+import io.schism.workloads.lease.FaultAwareLeaseChecker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -43,12 +43,12 @@ public final class DiscoveryWorkload implements SessionWorkload {
     /** The minimum TTL that etcd grants with its default election timeout. */
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
 
-    private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(500);
-    private static final Duration LONG_LIFE = Duration.ofMinutes(5);
-    private static final int RENEWALS = 3;
-    private static final int LAST_INSTANCES = 5;
-    private static final int LAST_LISTS = 10;
-    private static final int FINAL_TRIES = 8;
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMillis(500);
+    private static final Duration FINAL_TTL = Duration.ofMinutes(5);
+    private static final int KEEP_ALIVES = 3;
+    private static final int FINAL_INSTANCES = 5;
+    private static final int FINAL_LISTS = 10;
+    private static final int FINAL_ATTEMPTS = 8;
 
     @Override
     public String name() {
@@ -71,13 +71,14 @@ public final class DiscoveryWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Leases.class, Ranges.class, Watches.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new DiscoveryClient(session.need(Leases.class), session.need(Ranges.class), session.need(Watches.class));
+        return new DiscoveryClient(
+                session.require(Leases.class), session.require(Ranges.class), session.require(Watches.class));
     }
 
     /**
@@ -87,19 +88,20 @@ public final class DiscoveryWorkload implements SessionWorkload {
     @Override
     public Generator generator(WorkloadOptions options) {
         Generator instances =
-                Generators.perKey(1, Long.MAX_VALUE, number -> number, number -> life((Long) number % 2 == 0));
+                Generators.perKey(1, Long.MAX_VALUE, number -> number, number -> lifecycle((Long) number % 2 == 0));
         return options.concurrency() < 2
                 ? instances
                 : Generators.reserve(
                         (options.concurrency() + 1) / 2, instances, Generators.mix(lists(), follows(false)));
     }
 
-    private static Generator life(boolean deregisters) {
+    private static Generator lifecycle(boolean deregisters) {
         return Generators.sequence(
                 Generators.once(register(TIME_TO_LIVE)),
                 Generators.delay(
-                        BETWEEN_RENEWALS, Generators.limit(RENEWALS, Generators.always(Task.of(KEEP_ALIVE, null)))),
-                deregisters ? Generators.once(Task.of(DEREGISTER, null)) : Generators.sleep(BETWEEN_RENEWALS));
+                        KEEP_ALIVE_INTERVAL,
+                        Generators.limit(KEEP_ALIVES, Generators.always(Task.of(KEEP_ALIVE, null)))),
+                deregisters ? Generators.once(Task.of(DEREGISTER, null)) : Generators.sleep(KEEP_ALIVE_INTERVAL));
     }
 
     private static Task register(Duration timeToLive) {
@@ -120,18 +122,20 @@ public final class DiscoveryWorkload implements SessionWorkload {
      */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        Generator newcomers = Generators.perKey(
-                1, LAST_INSTANCES, number -> "last" + number, instance -> Generators.once(register(LONG_LIFE)));
+        Generator finalInstances = Generators.perKey(
+                1, FINAL_INSTANCES, number -> "last" + number, instance -> Generators.once(register(FINAL_TTL)));
         return Generators.phases(
-                Generators.sleep(TIME_TO_LIVE.plus(CalmLease.SLACK).multipliedBy(2)),
-                newcomers,
-                Generators.limit(LAST_LISTS, lists()),
-                Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_TRIES, follows(true)))));
+                Generators.sleep(TIME_TO_LIVE
+                        .plus(FaultAwareLeaseChecker.EXPIRY_TOLERANCE)
+                        .multipliedBy(2)),
+                finalInstances,
+                Generators.limit(FINAL_LISTS, lists()),
+                Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, follows(true)))));
     }
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Discovery(), new Views());
+        return List.of(new DiscoveryChecker(), new ViewAgreementChecker());
     }
 
     /** Returns the name of the instance stored under the key. */
@@ -144,7 +148,7 @@ public final class DiscoveryWorkload implements SessionWorkload {
         private final Leases leases;
         private final Ranges ranges;
         private final Follower follower;
-        private final Map<String, Long> granted = new HashMap<>();
+        private final Map<String, Long> leaseIds = new HashMap<>();
 
         DiscoveryClient(Leases leases, Ranges ranges, Watches watches) {
             this.leases = leases;
@@ -161,12 +165,12 @@ public final class DiscoveryWorkload implements SessionWorkload {
                     follower.follow(Boolean.TRUE.equals(value(invocation).get(LAST)));
                 case REGISTER -> register(instance, value(invocation));
                 case KEEP_ALIVE, DEREGISTER -> {
-                    Long lease = granted.get(instance);
+                    Long lease = leaseIds.get(instance);
                     yield lease == null
-                            ? Outcome.unasked("this process did not register the instance")
-                            : renewOrRevoke(invocation.f(), lease);
+                            ? Outcome.skipped("this process did not register the instance")
+                            : keepAliveOrRevoke(invocation.f(), lease);
                 }
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
@@ -182,17 +186,17 @@ public final class DiscoveryWorkload implements SessionWorkload {
         }
 
         private Outcome register(String instance, Map<?, ?> value) {
-            Duration wanted = Duration.ofMillis((Long) Objects.requireNonNull(value.get("ttl"), "ttl"));
-            Leases.Lease lease = StoreException.harmless(() -> leases.grant(wanted));
+            Duration requestedTtl = Duration.ofMillis((Long) Objects.requireNonNull(value.get("ttl"), "ttl"));
+            Leases.Lease lease = StoreException.beforeWrite(() -> leases.grant(requestedTtl));
             leases.put(PREFIX + instance, "here", lease.id());
-            granted.put(instance, lease.id());
+            leaseIds.put(instance, lease.id());
             return Outcome.ok(Map.of("ttl", lease.timeToLive().toMillis()));
         }
 
-        private Outcome renewOrRevoke(String f, long lease) {
+        private Outcome keepAliveOrRevoke(String f, long lease) {
             if (f.equals(KEEP_ALIVE)) {
-                Leases.Renewal renewal = leases.keepAliveAll(List.of(lease));
-                return renewal.gone().isEmpty() ? Outcome.ok(renewal.stand().json()) : Outcome.fail("lease not found");
+                Leases.KeepAliveResult renewal = leases.keepAliveAll(List.of(lease));
+                return renewal.gone().isEmpty() ? Outcome.ok(renewal.header().json()) : Outcome.fail("lease not found");
             }
             leases.revoke(lease);
             return Outcome.ok(null);

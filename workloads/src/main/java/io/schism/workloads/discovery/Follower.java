@@ -20,68 +20,68 @@ import java.util.TreeSet;
  */
 final class Follower {
     private final Ranges ranges;
-    private final ResumingWatch following;
-    private final TreeSet<String> there = new TreeSet<>();
+    private final ResumingWatch watch;
+    private final TreeSet<String> instances = new TreeSet<>();
 
     Follower(Ranges ranges, Watches watches) {
         this.ranges = ranges;
-        this.following = new ResumingWatch(watches, DiscoveryWorkload.PREFIX, false);
+        this.watch = new ResumingWatch(watches, DiscoveryWorkload.PREFIX, false);
     }
 
     /**
      * Applies events until the watch goes idle, and returns the current instances and their revision.
      *
-     * @param last whether the follower must catch up with the store's current revision
+     * @param mustCatchUp whether the follower must catch up with the store's current revision
      */
-    Outcome follow(boolean last) {
-        long target = last ? ranges.prefix(DiscoveryWorkload.PREFIX).revision() : 0;
+    Outcome follow(boolean mustCatchUp) {
+        long target = mustCatchUp ? ranges.prefix(DiscoveryWorkload.PREFIX).revision() : 0;
         try {
-            if (!following.begun()) {
+            if (!watch.started()) {
                 list();
             }
-            if (last) {
-                following.catchUp(target, this::apply);
+            if (mustCatchUp) {
+                watch.catchUp(target, this::apply);
             } else {
-                following.follow(this::apply);
+                watch.follow(this::apply);
             }
         } catch (StoreException e) {
             if (e.kind() == Kind.COMPACTED) {
-                following.forget();
+                watch.reset();
             }
             throw e;
         }
-        long next = following.next();
+        long next = watch.next();
         if (next <= target) {
             return Outcome.fail("watch reached only revision " + (next - 1) + " of " + target);
         }
         return Outcome.ok(new TreeMap<>(Map.of(
                 DiscoveryWorkload.LAST,
-                last,
+                mustCatchUp,
                 DiscoveryWorkload.REVISION,
                 next - 1,
                 DiscoveryWorkload.INSTANCES,
-                List.copyOf(there))));
+                List.copyOf(instances))));
     }
 
     private void list() {
         Ranges.View view = ranges.prefix(DiscoveryWorkload.PREFIX);
-        there.clear();
-        view.entries().forEach(entry -> there.add(DiscoveryWorkload.instance(entry.key())));
-        following.beginAt(view.revision() + 1);
+        instances.clear();
+        view.entries().forEach(entry -> instances.add(DiscoveryWorkload.instance(entry.key())));
+        watch.startAt(view.revision() + 1);
     }
 
     private void apply(Batch batch) {
         for (Event event : batch.events()) {
             String instance = DiscoveryWorkload.instance(event.key());
             if (event.deleted()) {
-                there.remove(instance);
+                instances.remove(instance);
             } else {
-                there.add(instance);
+                instances.add(instance);
             }
         }
     }
 
     void close() {
-        following.close();
+        watch.close();
     }
 }

@@ -46,13 +46,13 @@ public final class ElectionWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Locks.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new Candidate(session.need(Locks.class));
+        return new Candidate(session.require(Locks.class));
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class ElectionWorkload implements SessionWorkload {
 
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.everywhere(List.of(Task.of(OBSERVE, null)), options.nodes());
+        return FinalReads.onEveryNode(List.of(Task.of(OBSERVE, null)), options.nodes());
     }
 
     @Override
@@ -97,33 +97,33 @@ public final class ElectionWorkload implements SessionWorkload {
             String candidate = "p" + invocation.process();
             return switch (invocation.f()) {
                 case CAMPAIGN -> {
-                    OptionalLong won = locks.tryLock(NAME, candidate, 0);
-                    yield won.isPresent()
-                            ? leads(won.getAsLong(), candidate)
+                    OptionalLong wonTerm = locks.tryLock(NAME, candidate, 0);
+                    yield wonTerm.isPresent()
+                            ? becomeLeader(wonTerm.getAsLong(), candidate)
                             : Outcome.fail("another candidate is the leader");
                 }
-                case DEPOSE -> leads(locks.takeOver(NAME, candidate), candidate);
+                case DEPOSE -> becomeLeader(locks.takeOver(NAME, candidate), candidate);
                 case RESIGN -> resign();
                 case OBSERVE ->
                     Outcome.ok(locks.holder(NAME)
                             .map(holder -> observation(holder.token(), holder.owner()))
                             .orElse(null));
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
-        private Outcome leads(long won, String candidate) {
-            term = OptionalLong.of(won);
-            return Outcome.ok(observation(won, candidate));
+        private Outcome becomeLeader(long wonTerm, String candidate) {
+            term = OptionalLong.of(wonTerm);
+            return Outcome.ok(observation(wonTerm, candidate));
         }
 
         private Outcome resign() {
             if (term.isEmpty()) {
-                return Outcome.unasked("not the leader");
+                return Outcome.skipped("not the leader");
             }
-            long left = term.getAsLong();
+            long resignedTerm = term.getAsLong();
             term = OptionalLong.empty();
-            return locks.release(NAME, left) ? Outcome.ok(null) : Outcome.fail("already deposed");
+            return locks.release(NAME, resignedTerm) ? Outcome.ok(null) : Outcome.fail("already deposed");
         }
 
         /** Reports the whole store as a single observer, so that terms must be monotonic across nodes too. */

@@ -88,20 +88,20 @@ public final class Context {
      * Returns a uniformly random free thread in the range, or -1 if none is free. Repeated calls return the same
      * thread.
      */
-    public int someFreeThread() {
+    public int randomFreeThread() {
         int count = freeThreads();
         if (count == 0) {
             return -1;
         }
-        int wanted = below(SplitMix.after(draw ^ THREAD_SALT), count);
+        int skip = bounded(SplitMix.after(draw ^ THREAD_SALT), count);
         int word = from >>> 6;
         long bits = free[word] & mask(word);
-        while (Long.bitCount(bits) <= wanted) {
-            wanted -= Long.bitCount(bits);
+        while (Long.bitCount(bits) <= skip) {
+            skip -= Long.bitCount(bits);
             word++;
             bits = free[word] & mask(word);
         }
-        for (; wanted > 0; wanted--) {
+        for (; skip > 0; skip--) {
             bits &= bits - 1;
         }
         return (word << 6) + Long.numberOfTrailingZeros(bits);
@@ -112,7 +112,7 @@ public final class Context {
      * {@link #reseeded} to nested generators.
      */
     public int choose(int bound) {
-        return below(SplitMix.after(draw ^ CHOICE_SALT), bound);
+        return bounded(SplitMix.after(draw ^ CHOICE_SALT), bound);
     }
 
     /** Returns a random number generator. Every call restarts the same sequence. */
@@ -121,9 +121,9 @@ public final class Context {
     }
 
     /** Returns an invocation of the task by the thread's process at the current time. */
-    public Operation invocation(int thread, Task request) {
+    public Operation invocation(int thread, Task task) {
         return new Operation(
-                -1, time, processes[thread], Operation.Type.INVOKE, request.f(), request.key(), request.value(), null);
+                -1, time, processes[thread], Operation.Type.INVOKE, task.f(), task.key(), task.value(), null);
     }
 
     /** Returns a copy with an independent random value, for use by a nested generator. */
@@ -147,25 +147,25 @@ public final class Context {
 
     /** Returns the context after an invocation: the thread is busy and the random value advances. */
     public Context invoked(int thread) {
-        long[] without = free.clone();
-        without[thread >>> 6] &= ~(1L << thread);
-        return new Context(time, SplitMix.after(draw), from, to, without, processes);
+        long[] newFree = free.clone();
+        newFree[thread >>> 6] &= ~(1L << thread);
+        return new Context(time, SplitMix.after(draw), from, to, newFree, processes);
     }
 
     /**
      * Returns the context after a completion: the thread is free and the random value advances.
      *
-     * @param ended whether the process crashed, in which case the thread continues with a new process
+     * @param crashed whether the process crashed, in which case the thread continues with a new process
      */
-    public Context completed(int thread, boolean ended) {
-        long[] with = free.clone();
-        with[thread >>> 6] |= 1L << thread;
-        int[] now = processes;
-        if (ended) {
-            now = Arrays.copyOf(processes, processes.length);
-            now[thread] += processes.length;
+    public Context completed(int thread, boolean crashed) {
+        long[] newFree = free.clone();
+        newFree[thread >>> 6] |= 1L << thread;
+        int[] newProcesses = processes;
+        if (crashed) {
+            newProcesses = Arrays.copyOf(processes, processes.length);
+            newProcesses[thread] += processes.length;
         }
-        return new Context(time, SplitMix.after(draw), from, to, with, now);
+        return new Context(time, SplitMix.after(draw), from, to, newFree, newProcesses);
     }
 
     /** Returns the bits of the given bitset word that belong to threads in the range. */
@@ -182,7 +182,7 @@ public final class Context {
     }
 
     /** Maps random bits to {@code [0, bound)} with Lemire's multiply-and-shift. The bias is below bound / 2^32. */
-    private static int below(long bits, int bound) {
+    private static int bounded(long bits, int bound) {
         return (int) (((bits >>> 32) * bound) >>> 32);
     }
 
@@ -202,15 +202,15 @@ public final class Context {
         @Override
         public long nextLong() {
             state += GAMMA;
-            return finish(state);
+            return mix64(state);
         }
 
         /** Returns the first output for the given seed. */
         static long after(long draw) {
-            return finish(draw + GAMMA);
+            return mix64(draw + GAMMA);
         }
 
-        private static long finish(long bits) {
+        private static long mix64(long bits) {
             long mixed = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
             mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
             return mixed ^ (mixed >>> 31);

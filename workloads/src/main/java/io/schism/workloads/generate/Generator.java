@@ -32,7 +32,7 @@ public interface Generator {
         }
 
         /** Returns this result with its remaining generator wrapped. */
-        Next withRest(UnaryOperator<Generator> wrapping);
+        Next withRest(UnaryOperator<Generator> wrapper);
     }
 
     /**
@@ -43,8 +43,8 @@ public interface Generator {
      */
     record Emit(Operation operation, Generator rest) implements Next {
         @Override
-        public Next withRest(UnaryOperator<Generator> wrapping) {
-            return new Emit(operation, wrapping.apply(rest));
+        public Next withRest(UnaryOperator<Generator> wrapper) {
+            return new Emit(operation, wrapper.apply(rest));
         }
     }
 
@@ -55,8 +55,8 @@ public interface Generator {
      */
     record Pending(Generator rest) implements Next {
         @Override
-        public Next withRest(UnaryOperator<Generator> wrapping) {
-            return new Pending(wrapping.apply(rest));
+        public Next withRest(UnaryOperator<Generator> wrapper) {
+            return new Pending(wrapper.apply(rest));
         }
     }
 
@@ -66,7 +66,7 @@ public interface Generator {
         INSTANCE;
 
         @Override
-        public Next withRest(UnaryOperator<Generator> wrapping) {
+        public Next withRest(UnaryOperator<Generator> wrapper) {
             return this;
         }
     }

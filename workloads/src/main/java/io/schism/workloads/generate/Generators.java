@@ -18,7 +18,7 @@ public final class Generators {
 
     /** Returns a generator with no operations. */
     public static Generator nothing() {
-        return Combinations.Nothing.INSTANCE;
+        return Combinators.Nothing.INSTANCE;
     }
 
     /** Emits the task once, on any free process. */
@@ -33,7 +33,7 @@ public final class Generators {
 
     /** Emits tasks forever, calling {@code source} for each. */
     public static Generator repeat(Function<RandomGenerator, Task> source) {
-        return new Combinations.Unfold<>(
+        return new Combinators.Unfold<>(
                 "", (state, random) -> source.apply(random).then(state));
     }
 
@@ -44,17 +44,17 @@ public final class Generators {
      * @param step maps a state and a random source to a task and the next state, or to null at the end
      */
     public static <S> Generator unfold(S initial, BiFunction<S, RandomGenerator, Task.@Nullable Then<S>> step) {
-        return new Combinations.Unfold<>(initial, step);
+        return new Combinators.Unfold<>(initial, step);
     }
 
     /** Runs generators in order. Each starts as soon as the previous one is exhausted. */
     public static Generator sequence(Generator... generators) {
-        return Combinations.Sequence.of(List.of(generators));
+        return Combinators.Sequence.of(List.of(generators));
     }
 
     /** Runs generators in order. Each starts once all operations of the previous one have completed. */
     public static Generator phases(Generator... generators) {
-        return Combinations.Sequence.of(
+        return Combinators.Sequence.of(
                 List.of(generators).stream().map(Generators::synchronize).toList());
     }
 
@@ -68,22 +68,22 @@ public final class Generators {
      * generator does not block the others. The mix is exhausted when all of its generators are.
      */
     public static Generator mix(Generator... generators) {
-        return new Combinations.Mix(List.of(generators));
+        return new Combinators.Mix(List.of(generators));
     }
 
     /** Runs the generator {@code times} times. */
     public static Generator cycle(int times, Generator generator) {
-        return new Combinations.Cycle(notNegative("times", times), generator, generator);
+        return new Combinators.Cycle(notNegative("times", times), generator, generator);
     }
 
     /** Runs a separate copy of the generator on every thread. */
     public static Generator eachThread(Generator generator) {
-        return new Sections.Split(threads -> Sections.each(threads, generator));
+        return new ThreadGroups.Split(threads -> ThreadGroups.each(threads, generator));
     }
 
     /** Runs a separate copy of the generator for every process, so a thread starts over when its process crashes. */
     public static Generator eachProcess(Generator generator) {
-        return eachThread(new Sections.ForProcess(Sections.ForProcess.NONE, generator, generator));
+        return eachThread(new ThreadGroups.ForProcess(ThreadGroups.ForProcess.NONE, generator, generator));
     }
 
     /** Runs {@code reserved} on the first {@code threads} threads and {@code others} on the rest. */
@@ -91,7 +91,7 @@ public final class Generators {
         if (threads <= 0) {
             throw new IllegalArgumentException("threads (" + threads + ") must be positive");
         }
-        return new Sections.Split(count -> Sections.two(threads, count, reserved, others));
+        return new ThreadGroups.Split(count -> ThreadGroups.two(threads, count, reserved, others));
     }
 
     /**
@@ -110,12 +110,13 @@ public final class Generators {
             throw new IllegalArgumentException("groupSize (" + groupSize + ") must be positive");
         }
         notNegative("keys", keys);
-        return new Sections.Split(threads -> Sections.of(groupSize, threads, number -> {
+        return new ThreadGroups.Split(threads -> ThreadGroups.of(groupSize, threads, number -> {
             if (number >= keys) {
                 return null;
             }
-            Object named = key.apply(number);
-            return map(generator.apply(named), operation -> operation.withKeyAndValue(named, operation.value()));
+            Object currentKey = key.apply(number);
+            return map(
+                    generator.apply(currentKey), operation -> operation.withKeyAndValue(currentKey, operation.value()));
         }));
     }
 
@@ -126,22 +127,24 @@ public final class Generators {
      *
      * @param tasks the tasks to run
      * @param nodes the number of nodes; nodes without a thread are skipped
-     * @param most the maximum number of operations, excluding retries; each task still runs at least once
-     * @param tries the maximum number of attempts per task and node
-     * @param pause the delay before a retry
+     * @param maxOperations the maximum number of operations, excluding retries; each task still runs at least once
+     * @param maxAttempts the maximum number of attempts per task and node
+     * @param retryDelay the delay before a retry
      */
-    public static Generator onEveryNode(List<Task> tasks, int nodes, int most, int tries, Duration pause) {
-        if (nodes <= 0 || tries <= 0) {
-            throw new IllegalArgumentException("nodes (" + nodes + ") and tries (" + tries + ") must be positive");
+    public static Generator onEveryNode(
+            List<Task> tasks, int nodes, int maxOperations, int maxAttempts, Duration retryDelay) {
+        if (nodes <= 0 || maxAttempts <= 0) {
+            throw new IllegalArgumentException(
+                    "nodes (" + nodes + ") and tries (" + maxAttempts + ") must be positive");
         }
         if (tasks.isEmpty()) {
             return nothing();
         }
-        long nanos = positive("pause", pause);
-        return new Sections.Split(threads -> {
-            int reached = Math.min(nodes, threads);
-            int copies = Math.max(1, Math.min(reached, most / tasks.size()));
-            return OnEveryNode.of(tasks, reached, copies, tries, nanos);
+        long nanos = positive("pause", retryDelay);
+        return new ThreadGroups.Split(threads -> {
+            int reachableNodes = Math.min(nodes, threads);
+            int copies = Math.max(1, Math.min(reachableNodes, maxOperations / tasks.size()));
+            return OnEveryNode.of(tasks, reachableNodes, copies, maxAttempts, nanos);
         });
     }
 
@@ -196,13 +199,13 @@ public final class Generators {
     }
 
     /** Stops the generator once one of its completions matches the predicate. */
-    public static Generator until(Predicate<Operation> wanted, Generator generator) {
-        return new Limits.Until(wanted, new BitSet(), false, generator);
+    public static Generator until(Predicate<Operation> condition, Generator generator) {
+        return new Limits.Until(condition, new BitSet(), false, generator);
     }
 
     /** Transforms every operation. The function must not change the process or the type. */
-    public static Generator map(Generator generator, UnaryOperator<Operation> change) {
-        return new Combinations.Mapped(generator, change);
+    public static Generator map(Generator generator, UnaryOperator<Operation> transform) {
+        return new Combinators.Mapped(generator, transform);
     }
 
     private static long notNegative(String name, long value) {

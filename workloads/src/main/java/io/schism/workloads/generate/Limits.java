@@ -12,15 +12,15 @@ final class Limits {
     private Limits() {}
 
     /** Emits a limited number of operations. */
-    record Limit(long left, Generator inner) implements Generator {
+    record Limit(long remaining, Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
-            if (left == 0) {
+            if (remaining == 0) {
                 return Next.exhausted();
             }
             Next step = inner.next(context);
             if (step instanceof Emit emit) {
-                return new Emit(emit.operation(), new Limit(left - 1, emit.rest()));
+                return new Emit(emit.operation(), new Limit(remaining - 1, emit.rest()));
             }
             return step.withRest(this::with);
         }
@@ -31,7 +31,7 @@ final class Limits {
         }
 
         private Limit with(Generator changed) {
-            return changed == inner ? this : new Limit(left, changed);
+            return changed == inner ? this : new Limit(remaining, changed);
         }
     }
 
@@ -102,7 +102,7 @@ final class Limits {
      * Stops once one of its own completions matches. Tracks its open operations by process, because it also receives
      * the events of other generators.
      */
-    record Until(Predicate<Operation> wanted, BitSet open, boolean done, Generator inner) implements Generator {
+    record Until(Predicate<Operation> condition, BitSet open, boolean done, Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
             if (done) {
@@ -112,20 +112,20 @@ final class Limits {
             if (step instanceof Emit emit) {
                 BitSet opened = (BitSet) open.clone();
                 opened.set(emit.operation().process());
-                return new Emit(emit.operation(), new Until(wanted, opened, false, emit.rest()));
+                return new Emit(emit.operation(), new Until(condition, opened, false, emit.rest()));
             }
-            return step.withRest(rest -> new Until(wanted, open, false, rest));
+            return step.withRest(rest -> new Until(condition, open, false, rest));
         }
 
         @Override
         public Generator update(Context context, Operation event) {
             Generator after = inner.update(context, event);
             if (event.type() == Operation.Type.INVOKE || !open.get(event.process())) {
-                return after == inner ? this : new Until(wanted, open, done, after);
+                return after == inner ? this : new Until(condition, open, done, after);
             }
             BitSet closed = (BitSet) open.clone();
             closed.clear(event.process());
-            return new Until(wanted, closed, done || wanted.test(event), after);
+            return new Until(condition, closed, done || condition.test(event), after);
         }
     }
 
@@ -160,7 +160,7 @@ final class Limits {
     record Stagger(long interval, boolean random, long due, Generator inner) implements Generator {
         static final long NOT_STARTED = -1;
         /** The maximum lag to catch up on, in nanoseconds: longer than a scheduler hiccup, shorter than a fault. */
-        private static final long SLACK = 10_000_000;
+        private static final long MAX_LAG_NANOS = 10_000_000;
 
         @Override
         public Next next(Context context) {
@@ -169,9 +169,9 @@ final class Limits {
                 return step.withRest(this::with);
             }
             long ready = emit.operation().time();
-            long planned = due == NOT_STARTED ? ready : Math.max(due, ready - SLACK);
-            long distance = random ? (long) (context.random().nextDouble() * 2 * interval) : interval;
-            Generator rest = new Stagger(interval, random, planned + distance, emit.rest());
+            long planned = due == NOT_STARTED ? ready : Math.max(due, ready - MAX_LAG_NANOS);
+            long gap = random ? (long) (context.random().nextDouble() * 2 * interval) : interval;
+            Generator rest = new Stagger(interval, random, planned + gap, emit.rest());
             return new Emit(planned > ready ? at(planned, emit.operation()) : emit.operation(), rest);
         }
 

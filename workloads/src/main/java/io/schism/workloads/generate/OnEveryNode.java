@@ -15,22 +15,25 @@ import java.util.Map;
 final class OnEveryNode implements Generator {
     private final Plan plan;
     /** The number of tasks started, per node. */
-    private final int[] begun;
+    private final int[] started;
     /** In-flight attempts by process. */
     private final Map<Integer, Attempt> open;
 
-    private final List<Attempt> again;
+    private final List<Attempt> retries;
 
-    private OnEveryNode(Plan plan, int[] begun, Map<Integer, Attempt> open, List<Attempt> again) {
+    private OnEveryNode(Plan plan, int[] started, Map<Integer, Attempt> open, List<Attempt> retries) {
         this.plan = plan;
-        this.begun = begun;
+        this.started = started;
         this.open = open;
-        this.again = again;
+        this.retries = retries;
     }
 
-    static Generator of(List<Task> tasks, int nodes, int copies, int tries, long pause) {
+    static Generator of(List<Task> tasks, int nodes, int copies, int maxAttempts, long retryDelayNanos) {
         return new OnEveryNode(
-                new Plan(List.copyOf(tasks), nodes, copies, tries, pause), new int[nodes], Map.of(), List.of());
+                new Plan(List.copyOf(tasks), nodes, copies, maxAttempts, retryDelayNanos),
+                new int[nodes],
+                Map.of(),
+                List.of());
     }
 
     /**
@@ -38,50 +41,50 @@ final class OnEveryNode implements Generator {
      *
      * @param nodes the number of nodes that have a thread
      * @param copies the number of nodes that run each task
-     * @param tries the maximum number of attempts per task and node
-     * @param pause the delay before a retry, in nanoseconds
+     * @param maxAttempts the maximum number of attempts per task and node
+     * @param retryDelayNanos the delay before a retry, in nanoseconds
      */
-    private record Plan(List<Task> tasks, int nodes, int copies, int tries, long pause) {
+    private record Plan(List<Task> tasks, int nodes, int copies, int maxAttempts, long retryDelayNanos) {
         /** Returns the index of the node's next task after {@code before} tasks, or -1 if none is left. */
         int task(int node, int before) {
-            int left = before;
+            int remaining = before;
             for (int round = 0; round < copies; round++) {
                 int first = Math.floorMod(node - round, nodes);
                 int count = (tasks.size() - first + nodes - 1) / nodes;
-                if (left < count) {
-                    return first + left * nodes;
+                if (remaining < count) {
+                    return first + remaining * nodes;
                 }
-                left -= count;
+                remaining -= count;
             }
             return -1;
         }
     }
 
     /** A task on a node, with the number of earlier attempts and the earliest time to start. */
-    private record Attempt(int task, int node, int tried, long from) {}
+    private record Attempt(int task, int node, int previousAttempts, long notBefore) {}
 
     @Override
     public Next next(Context context) {
-        int some = context.someFreeThread();
-        for (int i = 0; some >= 0 && i < context.threads(); i++) {
-            int thread = context.firstThread() + (some - context.firstThread() + i) % context.threads();
+        int firstCandidate = context.randomFreeThread();
+        for (int i = 0; firstCandidate >= 0 && i < context.threads(); i++) {
+            int thread = context.firstThread() + (firstCandidate - context.firstThread() + i) % context.threads();
             if (!context.isFree(thread)) {
                 continue;
             }
             int node = thread % plan.nodes();
-            for (int at = 0; at < again.size(); at++) {
-                Attempt attempt = again.get(at);
-                if (attempt.node() == node && attempt.from() <= context.time()) {
-                    List<Attempt> others = new ArrayList<>(again);
+            for (int at = 0; at < retries.size(); at++) {
+                Attempt attempt = retries.get(at);
+                if (attempt.node() == node && attempt.notBefore() <= context.time()) {
+                    List<Attempt> others = new ArrayList<>(retries);
                     others.remove(at);
-                    return begin(context, thread, attempt, begun, others);
+                    return begin(context, thread, attempt, started, others);
                 }
             }
-            int task = plan.task(node, begun[node]);
+            int task = plan.task(node, started[node]);
             if (task >= 0) {
-                int[] after = begun.clone();
+                int[] after = started.clone();
                 after[node]++;
-                return begin(context, thread, new Attempt(task, node, 0, 0), after, again);
+                return begin(context, thread, new Attempt(task, node, 0, 0), after, retries);
             }
         }
         return finished() ? Next.exhausted() : new Pending(this);
@@ -89,18 +92,18 @@ final class OnEveryNode implements Generator {
 
     private Next begin(Context context, int thread, Attempt attempt, int[] after, List<Attempt> others) {
         Operation operation = context.invocation(thread, plan.tasks().get(attempt.task()));
-        Map<Integer, Attempt> now = new HashMap<>(open);
-        now.put(operation.process(), attempt);
-        return new Emit(operation, new OnEveryNode(plan, after, now, others));
+        Map<Integer, Attempt> newOpen = new HashMap<>(open);
+        newOpen.put(operation.process(), attempt);
+        return new Emit(operation, new OnEveryNode(plan, after, newOpen, others));
     }
 
     private boolean finished() {
-        for (int node = 0; node < begun.length; node++) {
-            if (plan.task(node, begun[node]) >= 0) {
+        for (int node = 0; node < started.length; node++) {
+            if (plan.task(node, started[node]) >= 0) {
                 return false;
             }
         }
-        return open.isEmpty() && again.isEmpty();
+        return open.isEmpty() && retries.isEmpty();
     }
 
     @Override
@@ -109,13 +112,17 @@ final class OnEveryNode implements Generator {
         if (attempt == null || event.type() == Operation.Type.INVOKE) {
             return this;
         }
-        Map<Integer, Attempt> now = new HashMap<>(open);
-        now.remove(event.process());
-        List<Attempt> later = again;
-        if (event.type() != Operation.Type.OK && attempt.tried() + 1 < plan.tries()) {
-            later = new ArrayList<>(again);
-            later.add(new Attempt(attempt.task(), attempt.node(), attempt.tried() + 1, context.time() + plan.pause()));
+        Map<Integer, Attempt> newOpen = new HashMap<>(open);
+        newOpen.remove(event.process());
+        List<Attempt> newRetries = retries;
+        if (event.type() != Operation.Type.OK && attempt.previousAttempts() + 1 < plan.maxAttempts()) {
+            newRetries = new ArrayList<>(retries);
+            newRetries.add(new Attempt(
+                    attempt.task(),
+                    attempt.node(),
+                    attempt.previousAttempts() + 1,
+                    context.time() + plan.retryDelayNanos()));
         }
-        return new OnEveryNode(plan, begun, now, later);
+        return new OnEveryNode(plan, started, newOpen, newRetries);
     }
 }

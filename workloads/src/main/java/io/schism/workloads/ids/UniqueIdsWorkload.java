@@ -6,8 +6,8 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.ids.UniqueIds;
 import io.schism.checkers.monotonic.Monotonic;
+import io.schism.workloads.ConditionalChecker;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.WhereRecorded;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue;
@@ -22,7 +22,7 @@ import java.util.List;
 public final class UniqueIdsWorkload implements SessionWorkload {
     private static final String GENERATE = "generate";
     private static final int KEYS = 5;
-    private static final int FINAL_TRIES = 8;
+    private static final int FINAL_ATTEMPTS = 8;
 
     @Override
     public String name() {
@@ -41,13 +41,13 @@ public final class UniqueIdsWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(KeyValue.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new UniqueIdsClient(session.need(KeyValue.class));
+        return new UniqueIdsClient(session.require(KeyValue.class));
     }
 
     /** Operations have no key, because all processes and keys share one ID sequence. */
@@ -59,7 +59,7 @@ public final class UniqueIdsWorkload implements SessionWorkload {
     /** Generates one more ID per thread, which detects a rollback at the very end of the run. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_TRIES, generator(options))));
+        return Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, generator(options))));
     }
 
     /** Checks monotonicity only for numeric IDs from Schism's own runs. */
@@ -70,7 +70,7 @@ public final class UniqueIdsWorkload implements SessionWorkload {
         }
         return List.of(
                 new UniqueIds(),
-                new WhereRecorded(
+                new ConditionalChecker(
                         operation -> operation.type() == Operation.Type.OK && operation.value() instanceof Long,
                         new Monotonic(Monotonic.Scope.REALTIME)));
     }
@@ -79,7 +79,7 @@ public final class UniqueIdsWorkload implements SessionWorkload {
         @Override
         public Outcome invoke(Operation invocation) {
             if (!invocation.f().equals(GENERATE)) {
-                throw Client.unknown(invocation);
+                throw Client.unknownOperation(invocation);
             }
             return Outcome.ok(store.put("id" + invocation.value(), String.valueOf(invocation.process())));
         }

@@ -17,7 +17,7 @@ import java.util.List;
 
 /** Runs each process as a simulated Kubernetes API server with its own watch cache. */
 public final class KubernetesWorkload implements SessionWorkload {
-    private static final int FINAL_TRIES = 8;
+    private static final int FINAL_ATTEMPTS = 8;
 
     @Override
     public String name() {
@@ -43,7 +43,7 @@ public final class KubernetesWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(GuardedObjects.class, Pages.class, Watches.class);
     }
 
@@ -54,14 +54,15 @@ public final class KubernetesWorkload implements SessionWorkload {
 
     @Override
     public Generator generator(WorkloadOptions options) {
-        return new Requests(0, options.leases(), options.extras());
+        return new ApiRequestGenerator(0, options.leases(), options.extras());
     }
 
     /** Lists all objects once more on every server, retrying until its cache has caught up. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.eachThread(Generators.until(
-                Requests::answered, Generators.limit(FINAL_TRIES, Generators.always(Requests.list(options.extras())))));
+                ApiRequestGenerator::returnedObjects,
+                Generators.limit(FINAL_ATTEMPTS, Generators.always(ApiRequestGenerator.list(options.extras())))));
     }
 
     @Override

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * next revision has been compacted. Not thread-safe, except for {@link #close}.
  */
 final class WatchCache implements AutoCloseable {
-    private static final int PAGE = 5;
-    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
+    private static final int PAGE_SIZE = 5;
+    private static final Duration PROGRESS_REQUEST_INTERVAL = Duration.ofMillis(100);
     /** Shorter than the engine's operation timeout, because the events of an abandoned operation are not recorded. */
-    private static final Duration LONGEST = Duration.ofMillis(1_500);
+    private static final Duration FOLLOW_TIMEOUT = Duration.ofMillis(1_500);
 
-    private static final int MOST_BATCHES = 50;
+    private static final int MAX_BATCHES = 50;
 
     private final Pages pages;
     private final Watches watches;
@@ -56,17 +56,17 @@ final class WatchCache implements AutoCloseable {
 
     Listing list() {
         Map<String, Versioned> all = new TreeMap<>();
-        Pages.Page page = pages.page(prefix, "", PAGE, 0);
+        Pages.Page page = pages.page(prefix, "", PAGE_SIZE, 0);
         long first = page.view().revision();
-        String last = take(page, all);
+        String last = apply(page, all);
         while (page.more()) {
-            page = pages.page(prefix, last, PAGE, first);
-            last = take(page, all);
+            page = pages.page(prefix, last, PAGE_SIZE, first);
+            last = apply(page, all);
         }
         return new Listing(first, all);
     }
 
-    private static String take(Pages.Page page, Map<String, Versioned> all) {
+    private static String apply(Pages.Page page, Map<String, Versioned> all) {
         String last = "";
         for (Ranges.Entry entry : page.view().entries()) {
             all.put(entry.key(), entry.value());
@@ -76,7 +76,7 @@ final class WatchCache implements AutoCloseable {
     }
 
     /** Loads all objects unless the cache is already initialized, and returns the next revision to watch from. */
-    long begin() {
+    long ensureLoaded() {
         if (revision == 0) {
             Listing all = list();
             objects.clear();
@@ -103,17 +103,19 @@ final class WatchCache implements AutoCloseable {
      * @return the watch responses, in the form that the checker expects
      * @throws StoreException if the watch fails before delivering any response
      */
-    List<Object> follow(long wanted) {
+    List<Object> follow(long targetRevision) {
         List<Object> responses = new ArrayList<>();
-        long end = System.nanoTime() + LONGEST.toNanos();
+        long end = System.nanoTime() + FOLLOW_TIMEOUT.toNanos();
         try {
             Watches.Watch open = open();
-            for (int batches = 0; batches < MOST_BATCHES && revision < wanted && System.nanoTime() < end; batches++) {
+            for (int batches = 0;
+                    batches < MAX_BATCHES && revision < targetRevision && System.nanoTime() < end;
+                    batches++) {
                 open.requestProgress();
-                Optional<Batch> batch = open.next(BETWEEN_QUESTIONS);
-                batch.ifPresent(told -> {
-                    take(told);
-                    responses.add(told.json());
+                Optional<Batch> batch = open.next(PROGRESS_REQUEST_INTERVAL);
+                batch.ifPresent(response -> {
+                    apply(response);
+                    responses.add(response.json());
                 });
             }
         } catch (StoreException e) {
@@ -131,13 +133,13 @@ final class WatchCache implements AutoCloseable {
     private Watches.Watch open() {
         Watches.Watch open = stream;
         if (open == null) {
-            open = watches.watchWhileLed(prefix, revision + 1);
+            open = watches.watchRequiringLeader(prefix, revision + 1);
             stream = open;
         }
         return open;
     }
 
-    private void take(Batch batch) {
+    private void apply(Batch batch) {
         if (batch.progress()) {
             revision = Math.max(revision, batch.revision());
         }

@@ -28,12 +28,12 @@ final class LeaseGenerator implements Generator {
     static final String REVOKE = "revoke";
     static final String READ = "read";
 
-    private static final int MOST_GROUPS = 16;
-    private static final int MOST_LEASES = 50;
+    private static final int MAX_GROUPS = 16;
+    private static final int MAX_LEASES = 50;
 
     private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-    private static final long BETWEEN_READS = 250 * MILLI;
+    private static final long READ_INTERVAL = 250 * MILLI;
     private final int nodes;
     private final long next;
     private final List<Group> groups;
@@ -48,7 +48,7 @@ final class LeaseGenerator implements Generator {
         return new LeaseGenerator(
                 Math.min(nodes, threads),
                 1,
-                Collections.nCopies(Math.max(1, Math.min(MOST_GROUPS, 3 * threads / 4)), Group.EMPTY));
+                Collections.nCopies(Math.max(1, Math.min(MAX_GROUPS, 3 * threads / 4)), Group.EMPTY));
     }
 
     private enum Phase {
@@ -63,30 +63,30 @@ final class LeaseGenerator implements Generator {
      * Leases that are granted, kept alive and ended together. Times are in nanoseconds.
      *
      * @param ttl the TTL of each lease
-     * @param rhythm the interval between keep-alives
+     * @param keepAliveInterval the interval between keep-alives
      * @param life the time at which keep-alives stop; until the grant succeeds, the lifetime as a duration
      * @param revoked whether to revoke the leases at the end
-     * @param asked when the last keep-alive was sent
+     * @param keepAliveSent when the last keep-alive was sent
      * @param renewed when the last successful keep-alive was sent
      * @param read when the keys were last read
-     * @param late the number of nodes that have yet to receive a keep-alive after the revocation
+     * @param lateKeepAlives the number of nodes that have yet to receive a keep-alive after the revocation
      */
     private record Group(
             long number,
             int size,
             long ttl,
-            long rhythm,
+            long keepAliveInterval,
             long life,
             boolean revoked,
             Phase phase,
-            long asked,
+            long keepAliveSent,
             long renewed,
             long read,
-            int late) {
+            int lateKeepAlives) {
         static final Group EMPTY = new Group(0, 0, 0, 0, 0, false, Phase.EMPTY, 0, 0, 0, 0);
 
         /** Returns a small, short-lived group, as locks would use. Most such groups are revoked. */
-        static Group brief(long number, RandomGenerator random, long now) {
+        static Group shortLived(long number, RandomGenerator random, long now) {
             long ttl = SECOND * (random.nextBoolean() ? 2 : 3 + random.nextInt(8));
             long life = (100 + random.nextInt(2_000)) * MILLI;
             return new Group(
@@ -103,41 +103,88 @@ final class LeaseGenerator implements Generator {
                     0);
         }
 
-        static Group lasting(long number, RandomGenerator random, long now) {
+        static Group longLived(long number, RandomGenerator random, long now) {
             int size =
                     switch (random.nextInt(6)) {
                         case 0 -> 1 + random.nextInt(9);
                         case 1 -> 10 + random.nextInt(10);
-                        default -> 20 + random.nextInt(MOST_LEASES - 19);
+                        default -> 20 + random.nextInt(MAX_LEASES - 19);
                     };
             long ttl = SECOND * (random.nextInt(4) > 0 ? 2 : 3 + random.nextInt(8));
-            long rhythm = ttl * (40 + random.nextInt(36)) / 100;
+            long keepAliveInterval = ttl * (40 + random.nextInt(36)) / 100;
             long life = SECOND * (random.nextInt(4) == 0 ? 1 + random.nextInt(10) : 20 + random.nextInt(41));
-            return new Group(number, size, ttl, rhythm, life, random.nextBoolean(), Phase.GRANTING, now, now, now, 0);
+            return new Group(
+                    number, size, ttl, keepAliveInterval, life, random.nextBoolean(), Phase.GRANTING, now, now, now, 0);
         }
 
-        Group at(Phase reached) {
-            return new Group(number, size, ttl, rhythm, life, revoked, reached, asked, renewed, read, late);
+        Group at(Phase newPhase) {
+            return new Group(
+                    number,
+                    size,
+                    ttl,
+                    keepAliveInterval,
+                    life,
+                    revoked,
+                    newPhase,
+                    keepAliveSent,
+                    renewed,
+                    read,
+                    lateKeepAlives);
         }
 
         Group until(long end) {
-            return new Group(number, size, ttl, rhythm, end, revoked, phase, asked, renewed, read, late);
+            return new Group(
+                    number,
+                    size,
+                    ttl,
+                    keepAliveInterval,
+                    end,
+                    revoked,
+                    phase,
+                    keepAliveSent,
+                    renewed,
+                    read,
+                    lateKeepAlives);
         }
 
-        Group asked(long now) {
-            return new Group(number, size, ttl, rhythm, life, revoked, phase, now, renewed, read, late);
+        Group keepAliveSent(long now) {
+            return new Group(
+                    number, size, ttl, keepAliveInterval, life, revoked, phase, now, renewed, read, lateKeepAlives);
         }
 
         Group renewed(long sent) {
-            return new Group(number, size, ttl, rhythm, life, revoked, phase, asked, sent, read, late);
+            return new Group(
+                    number,
+                    size,
+                    ttl,
+                    keepAliveInterval,
+                    life,
+                    revoked,
+                    phase,
+                    keepAliveSent,
+                    sent,
+                    read,
+                    lateKeepAlives);
         }
 
         Group read(long now) {
-            return new Group(number, size, ttl, rhythm, life, revoked, phase, asked, renewed, now, late);
+            return new Group(
+                    number,
+                    size,
+                    ttl,
+                    keepAliveInterval,
+                    life,
+                    revoked,
+                    phase,
+                    keepAliveSent,
+                    renewed,
+                    now,
+                    lateKeepAlives);
         }
 
-        Group late(int renewals) {
-            return new Group(number, size, ttl, rhythm, life, revoked, phase, asked, renewed, read, renewals);
+        Group lateKeepAlives(int renewals) {
+            return new Group(
+                    number, size, ttl, keepAliveInterval, life, revoked, phase, keepAliveSent, renewed, read, renewals);
         }
 
         /** Returns the function of the operation that is due now, or null if there is none. */
@@ -149,34 +196,36 @@ final class LeaseGenerator implements Generator {
                     if (now >= life && revoked) {
                         yield REVOKE;
                     }
-                    boolean renew = now < life && now - renewed >= rhythm && now - asked >= (ttl - rhythm) / 2;
-                    yield renew ? KEEP_ALIVE : now - read >= BETWEEN_READS ? READ : null;
+                    boolean renew = now < life
+                            && now - renewed >= keepAliveInterval
+                            && now - keepAliveSent >= (ttl - keepAliveInterval) / 2;
+                    yield renew ? KEEP_ALIVE : now - read >= READ_INTERVAL ? READ : null;
                 }
-                case ENDED -> late > 0 ? KEEP_ALIVE : now - read >= BETWEEN_READS ? READ : null;
+                case ENDED -> lateKeepAlives > 0 ? KEEP_ALIVE : now - read >= READ_INTERVAL ? READ : null;
             };
         }
     }
 
     @Override
     public Next next(Context context) {
-        int thread = context.someFreeThread();
+        int thread = context.randomFreeThread();
         if (thread < 0) {
             return new Pending(this);
         }
         int first = context.choose(groups.size());
         int toRead = -1;
         for (int i = 0; i < groups.size(); i++) {
-            int place = (first + i) % groups.size();
-            Group group = groups.get(place);
+            int slot = (first + i) % groups.size();
+            Group group = groups.get(slot);
             String due = group.due(context.time());
-            int wanted = group.late() > 0 ? freeThread(context, group.late() - 1) : thread;
+            int wanted = group.lateKeepAlives() > 0 ? freeThread(context, group.lateKeepAlives() - 1) : thread;
             if (due == null || wanted < 0) {
                 continue;
             }
             if (!due.equals(READ)) {
-                return emit(context, wanted, place);
+                return emit(context, wanted, slot);
             }
-            toRead = place;
+            toRead = slot;
         }
         return toRead < 0 ? new Pending(this) : emit(context, thread, toRead);
     }
@@ -190,34 +239,36 @@ final class LeaseGenerator implements Generator {
         return -1;
     }
 
-    private Next emit(Context context, int thread, int place) {
-        Group group = groups.get(place);
+    private Next emit(Context context, int thread, int slot) {
+        Group group = groups.get(slot);
         long now = context.time();
         String due = Objects.requireNonNull(group.due(now));
         if (due.equals(GRANT)) {
-            boolean brief = place < groups.size() / 4;
-            Group fresh = brief ? Group.brief(next, context.random(), now) : Group.lasting(next, context.random(), now);
+            boolean shortLived = slot < groups.size() / 4;
+            Group fresh = shortLived
+                    ? Group.shortLived(next, context.random(), now)
+                    : Group.longLived(next, context.random(), now);
             Map<String, Object> wanted = new HashMap<>();
             wanted.put("leases", (long) fresh.size());
             wanted.put("ttl", fresh.ttl() / MILLI);
             return new Emit(
                     context.invocation(thread, new Task(GRANT, fresh.number(), wanted)),
-                    new LeaseGenerator(nodes, next + 1, with(place, fresh)));
+                    new LeaseGenerator(nodes, next + 1, with(slot, fresh)));
         }
         Group after =
                 switch (due) {
-                    case KEEP_ALIVE -> group.asked(now).late(Math.max(0, group.late() - 1));
+                    case KEEP_ALIVE -> group.keepAliveSent(now).lateKeepAlives(Math.max(0, group.lateKeepAlives() - 1));
                     case REVOKE -> group.at(Phase.REVOKING);
                     default -> group.read(now);
                 };
         return new Emit(
                 context.invocation(thread, new Task(due, group.number(), (long) group.size())),
-                new LeaseGenerator(nodes, next, with(place, after)));
+                new LeaseGenerator(nodes, next, with(slot, after)));
     }
 
-    private List<Group> with(int place, Group changed) {
+    private List<Group> with(int slot, Group changed) {
         List<Group> after = new ArrayList<>(groups);
-        after.set(place, changed);
+        after.set(slot, changed);
         return List.copyOf(after);
     }
 
@@ -226,11 +277,11 @@ final class LeaseGenerator implements Generator {
         if (event.type() == Operation.Type.INVOKE) {
             return this;
         }
-        for (int place = 0; place < groups.size(); place++) {
-            Group group = groups.get(place);
+        for (int slot = 0; slot < groups.size(); slot++) {
+            Group group = groups.get(slot);
             if (Long.valueOf(group.number()).equals(event.key())) {
                 Group after = after(group, event, context.time());
-                return after.equals(group) ? this : new LeaseGenerator(nodes, next, with(place, after));
+                return after.equals(group) ? this : new LeaseGenerator(nodes, next, with(slot, after));
             }
         }
         return this;
@@ -241,14 +292,15 @@ final class LeaseGenerator implements Generator {
         return switch (event.f()) {
             case GRANT -> ok ? group.at(Phase.ALIVE).until(now + group.life()) : Group.EMPTY;
             case KEEP_ALIVE -> ok && group.phase() == Phase.ALIVE ? renewed(group, event, now) : group;
-            case REVOKE -> ok ? group.at(Phase.ENDED).late(nodes) : group.at(Phase.ENDED);
-            case READ -> ok && group.late() == 0 && missing(event, "missing") == group.size() ? Group.EMPTY : group;
+            case REVOKE -> ok ? group.at(Phase.ENDED).lateKeepAlives(nodes) : group.at(Phase.ENDED);
+            case READ ->
+                ok && group.lateKeepAlives() == 0 && missing(event, "missing") == group.size() ? Group.EMPTY : group;
             default -> group;
         };
     }
 
     private static Group renewed(Group group, Operation event, long now) {
-        return 2 * missing(event, "gone") > group.size() ? group.until(now) : group.renewed(group.asked());
+        return 2 * missing(event, "gone") > group.size() ? group.until(now) : group.renewed(group.keepAliveSent());
     }
 
     private static int missing(Operation event, String field) {

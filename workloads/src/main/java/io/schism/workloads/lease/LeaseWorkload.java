@@ -47,14 +47,14 @@ public final class LeaseWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class, Ranges.class, Leases.class);
     }
 
     @Override
     public Client client(Session session) {
         return new LeaseClient(
-                session.need(Transactions.class), session.need(Ranges.class), session.need(Leases.class));
+                session.require(Transactions.class), session.require(Ranges.class), session.require(Leases.class));
     }
 
     @Override
@@ -64,12 +64,12 @@ public final class LeaseWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new CalmLease());
+        return List.of(new FaultAwareLeaseChecker());
     }
 
     /** Derives lease IDs from the group number (7001, 7002, … for group 7), so any client can keep them alive. */
     private static final class LeaseClient implements Client {
-        private static final long GROUP = 1_000;
+        private static final long IDS_PER_GROUP = 1_000;
 
         private final Transactions store;
         private final Ranges ranges;
@@ -90,8 +90,8 @@ public final class LeaseWorkload implements SessionWorkload {
                 case LeaseGenerator.KEEP_ALIVE -> keepAlive(group, size(invocation));
                 case LeaseGenerator.REVOKE ->
                     Outcome.ok(
-                            leases.revokeAll(numbers(group, size(invocation))).json());
-                default -> throw Client.unknown(invocation);
+                            leases.revokeAll(leaseIds(group, size(invocation))).json());
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
@@ -99,9 +99,9 @@ public final class LeaseWorkload implements SessionWorkload {
             return Math.toIntExact((Long) Objects.requireNonNull(invocation.value(), "number of leases"));
         }
 
-        private static List<Long> numbers(long group, int size) {
+        private static List<Long> leaseIds(long group, int size) {
             return LongStream.rangeClosed(1, size)
-                    .mapToObj(number -> group * GROUP + number)
+                    .mapToObj(number -> group * IDS_PER_GROUP + number)
                     .toList();
         }
 
@@ -109,34 +109,35 @@ public final class LeaseWorkload implements SessionWorkload {
             return "leased/" + group + "/";
         }
 
-        private Outcome grant(long group, Map<?, ?> wanted) {
-            Duration timeToLive = Duration.ofMillis((Long) Objects.requireNonNull(wanted.get("ttl")));
-            int size = Math.toIntExact((Long) Objects.requireNonNull(wanted.get("leases")));
-            List<Long> numbers = numbers(group, size);
-            StoreException.harmless(() -> {
-                leases.grantAll(numbers, timeToLive);
-                return numbers;
+        private Outcome grant(long group, Map<?, ?> request) {
+            Duration timeToLive = Duration.ofMillis((Long) Objects.requireNonNull(request.get("ttl")));
+            int size = Math.toIntExact((Long) Objects.requireNonNull(request.get("leases")));
+            List<Long> leaseIds = leaseIds(group, size);
+            StoreException.beforeWrite(() -> {
+                leases.grantAll(leaseIds, timeToLive);
+                return leaseIds;
             });
             var unused = store.run(new Txn(
                     List.of(),
-                    numbers.stream()
-                            .<StoreRequest>map(lease -> new Put(prefix(group) + lease % GROUP, "", lease, false))
+                    leaseIds.stream()
+                            .<StoreRequest>map(
+                                    lease -> new Put(prefix(group) + lease % IDS_PER_GROUP, "", lease, false))
                             .toList()));
-            return Outcome.ok(wanted);
+            return Outcome.ok(request);
         }
 
         private Outcome keepAlive(long group, int size) {
-            Leases.Renewal renewal = leases.keepAliveAll(numbers(group, size));
-            Map<String, Object> answer = renewal.stand().json();
+            Leases.KeepAliveResult renewal = leases.keepAliveAll(leaseIds(group, size));
+            Map<String, Object> response = renewal.header().json();
             if (!renewal.gone().isEmpty()) {
-                answer.put(
+                response.put(
                         "gone",
                         renewal.gone().stream()
-                                .map(lease -> lease % GROUP - 1)
+                                .map(lease -> lease % IDS_PER_GROUP - 1)
                                 .sorted()
                                 .toList());
             }
-            return Outcome.ok(answer);
+            return Outcome.ok(response);
         }
 
         private Outcome read(long group, int size) {

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 /** A lock that expires if its holder does not release it. Not thread-safe. */
 abstract class ExpiringLock {
     /** How long an unresponsive holder keeps the lock. */
-    static final Duration TIME = Duration.ofSeconds(2);
+    static final Duration TTL = Duration.ofSeconds(2);
 
     private static final String LOCK = "lock";
 
@@ -24,14 +24,14 @@ abstract class ExpiringLock {
 
     /** Returns a lease-based lock if the system supports leases, otherwise one based on client clocks. */
     static ExpiringLock of(Session session) {
-        return session.ability(Leases.class)
-                .map(leases -> (ExpiringLock) new Leased(session.need(Locks.class), leases))
-                .orElseGet(() -> byClientsClocks(session));
+        return session.capability(Leases.class)
+                .map(leases -> (ExpiringLock) new LeaseBased(session.require(Locks.class), leases))
+                .orElseGet(() -> clockBased(session));
     }
 
     /** Returns a lock that a client takes over after observing the same holder for too long. */
-    static ExpiringLock byClientsClocks(Session session) {
-        return new TakenOver(session.need(Locks.class));
+    static ExpiringLock clockBased(Session session) {
+        return new ClockBased(session.require(Locks.class));
     }
 
     /**
@@ -41,7 +41,7 @@ abstract class ExpiringLock {
      * @param now the time on the owner's clock, in nanoseconds
      * @return the fencing token, or empty if another client holds the lock
      */
-    abstract OptionalLong take(String owner, long now);
+    abstract OptionalLong tryAcquire(String owner, long now);
 
     /** Returns whether the lock is still held with the given token. */
     boolean holds(long token) {
@@ -54,22 +54,22 @@ abstract class ExpiringLock {
     }
 
     /** A lock attached to a lease that is never kept alive. */
-    private static final class Leased extends ExpiringLock {
+    private static final class LeaseBased extends ExpiringLock {
         private final Leases leases;
 
-        Leased(Locks locks, Leases leases) {
+        LeaseBased(Locks locks, Leases leases) {
             super(locks);
             this.leases = leases;
         }
 
         @Override
-        OptionalLong take(String owner, long now) {
-            boolean free = StoreException.harmless(() -> locks.holder(LOCK)).isEmpty();
+        OptionalLong tryAcquire(String owner, long now) {
+            boolean free = StoreException.beforeWrite(() -> locks.holder(LOCK)).isEmpty();
             if (!free) {
                 return OptionalLong.empty();
             }
             // A failed grant is harmless, because a lease alone blocks no other client.
-            long lease = StoreException.harmless(() -> leases.grant(TIME)).id();
+            long lease = StoreException.beforeWrite(() -> leases.grant(TTL)).id();
             return locks.tryLock(LOCK, owner, lease);
         }
     }
@@ -78,29 +78,31 @@ abstract class ExpiringLock {
      * A lock without leases: a process that observes the same holder for too long presumes it dead and takes over. The
      * timer starts at the second observation, because the first may have been invoked before the lock was acquired.
      */
-    private static final class TakenOver extends ExpiringLock {
+    private static final class ClockBased extends ExpiringLock {
         private static final long UNKNOWN = -1;
 
-        private long seen = UNKNOWN;
-        private long since = UNKNOWN;
+        private long observedToken = UNKNOWN;
+        private long observedSince = UNKNOWN;
 
-        TakenOver(Locks locks) {
+        ClockBased(Locks locks) {
             super(locks);
         }
 
         @Override
-        OptionalLong take(String owner, long now) {
-            Optional<Holder> holder = StoreException.harmless(() -> locks.holder(LOCK));
+        OptionalLong tryAcquire(String owner, long now) {
+            Optional<Holder> holder = StoreException.beforeWrite(() -> locks.holder(LOCK));
             if (holder.isEmpty()) {
                 return locks.tryLock(LOCK, owner, 0);
             }
-            if (holder.get().token() != seen) {
-                seen = holder.get().token();
-                since = UNKNOWN;
+            if (holder.get().token() != observedToken) {
+                observedToken = holder.get().token();
+                observedSince = UNKNOWN;
                 return OptionalLong.empty();
             }
-            since = since == UNKNOWN ? now : since;
-            return now - since < TIME.toNanos() ? OptionalLong.empty() : locks.takeOver(LOCK, owner, seen);
+            observedSince = observedSince == UNKNOWN ? now : observedSince;
+            return now - observedSince < TTL.toNanos()
+                    ? OptionalLong.empty()
+                    : locks.takeOver(LOCK, owner, observedToken);
         }
     }
 }

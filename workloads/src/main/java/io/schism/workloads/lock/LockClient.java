@@ -22,10 +22,10 @@ final class LockClient implements Client {
     private static final int ONE_AHEAD_IN = 3;
 
     /** The offset of those clocks, which is much longer than any holder's pause. */
-    private static final Duration AHEAD = Duration.ofSeconds(10);
+    private static final Duration CLOCK_OFFSET = Duration.ofSeconds(10);
 
     /** The mechanism that stops a process from using the resource after losing the lock. */
-    enum Guarding {
+    enum Guard {
         NONE,
         /** The holder checks that it still holds the lock. */
         CHECKED,
@@ -39,23 +39,23 @@ final class LockClient implements Client {
 
     private final ExpiringLock lock;
     private final Transactions transactions;
-    private final Guarding guarding;
+    private final Guard guard;
     private OptionalLong token = OptionalLong.empty();
-    private long acquired;
+    private long acquiredAt;
 
     /** Creates a client that does not hold the lock. */
-    LockClient(ExpiringLock lock, Transactions transactions, Guarding guarding) {
+    LockClient(ExpiringLock lock, Transactions transactions, Guard guard) {
         this.lock = lock;
         this.transactions = transactions;
-        this.guarding = guarding;
+        this.guard = guard;
     }
 
     @Override
     public Outcome invoke(Operation invocation) {
         return switch (invocation.f()) {
             case LockWorkload.ACQUIRE -> {
-                acquired = clock(invocation);
-                token = lock.take("p" + invocation.process(), invocation.time());
+                acquiredAt = clock(invocation);
+                token = lock.tryAcquire("p" + invocation.process(), invocation.time());
                 yield token.isPresent()
                         ? Outcome.ok(token.getAsLong())
                         : Outcome.fail("lock is held by another process");
@@ -63,22 +63,22 @@ final class LockClient implements Client {
             case LockWorkload.CHECK -> check();
             case LockWorkload.USE -> {
                 if (token.isEmpty()) {
-                    yield Outcome.unasked("does not hold the lock");
+                    yield Outcome.skipped("does not hold the lock");
                 }
-                long with = token.getAsLong();
-                yield use(with)
-                        ? Outcome.ok(Map.of("token", with))
-                        : Outcome.conflict("token " + with + " was rejected");
+                long fencingToken = token.getAsLong();
+                yield use(fencingToken)
+                        ? Outcome.ok(Map.of("token", fencingToken))
+                        : Outcome.conflict("token " + fencingToken + " was rejected");
             }
             case LockWorkload.RELEASE -> {
                 if (token.isEmpty()) {
-                    yield Outcome.unasked("does not hold the lock");
+                    yield Outcome.skipped("does not hold the lock");
                 }
-                long returned = token.getAsLong();
+                long releasedToken = token.getAsLong();
                 token = OptionalLong.empty();
-                yield lock.release(returned) ? Outcome.ok(null) : Outcome.fail("lock was already lost");
+                yield lock.release(releasedToken) ? Outcome.ok(null) : Outcome.fail("lock was already lost");
             }
-            default -> throw Client.unknown(invocation);
+            default -> throw Client.unknownOperation(invocation);
         };
     }
 
@@ -91,17 +91,17 @@ final class LockClient implements Client {
 
     private static long clock(Operation invocation) {
         boolean ahead = invocation.process() % ONE_AHEAD_IN == 0;
-        return invocation.time() + (ahead ? AHEAD.toNanos() : 0);
+        return invocation.time() + (ahead ? CLOCK_OFFSET.toNanos() : 0);
     }
 
-    private boolean use(long with) {
-        return switch (guarding) {
+    private boolean use(long fencingToken) {
+        return switch (guard) {
             case NONE, CHECKED ->
                 transactions
-                        .run(Txn.of(new Put(RESOURCE, String.valueOf(with))))
+                        .run(Txn.of(new Put(RESOURCE, String.valueOf(fencingToken))))
                         .succeeded();
-            case FENCED -> useFenced(highest -> with);
-            case FENCED_BY_CLOCK -> useFenced(highest -> acquired);
+            case FENCED -> useFenced(highest -> fencingToken);
+            case FENCED_BY_CLOCK -> useFenced(highest -> acquiredAt);
             case FENCED_BY_NEXT -> useFenced(highest -> highest + 1);
         };
     }
@@ -111,7 +111,7 @@ final class LockClient implements Client {
      * locking</i>, 2016).
      */
     private boolean useFenced(LongUnaryOperator numbers) {
-        Optional<Versioned> last = StoreException.harmless(() -> transactions.get(RESOURCE));
+        Optional<Versioned> last = StoreException.beforeWrite(() -> transactions.get(RESOURCE));
         long highest = last.map(value -> Long.parseLong(value.value())).orElse(0L);
         long number = numbers.applyAsLong(highest);
         return number >= highest && transactions.replace(RESOURCE, last, String.valueOf(number));

@@ -6,8 +6,8 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.lock.Fencing;
 import io.schism.checkers.lock.MutualExclusion;
+import io.schism.workloads.ConditionalChecker;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.WhereRecorded;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Locks;
@@ -16,7 +16,7 @@ import io.schism.workloads.client.Transactions;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
-import io.schism.workloads.lock.LockClient.Guarding;
+import io.schism.workloads.lock.LockClient.Guard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +29,12 @@ public final class LockWorkload implements SessionWorkload {
     static final String RELEASE = "release";
 
     /** How long a paused holder sleeps, which is longer than the lock's TTL. */
-    private static final Duration NAP = ExpiringLock.TIME.plusMillis(1_500);
+    private static final Duration HOLDER_PAUSE = ExpiringLock.TTL.plusMillis(1_500);
 
     private static final int ONE_SLEEPER_IN = 6;
 
     /** The minimum interval between a process's attempts to acquire the lock. Polling a held lock tests nothing. */
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
+    private static final Duration ACQUIRE_INTERVAL = Duration.ofMillis(200);
 
     /**
      * The delay after a release, for processes that never pause. Without it, the processes on the fastest node would
@@ -43,46 +43,46 @@ public final class LockWorkload implements SessionWorkload {
     private static final Duration AFTER_RELEASE = Duration.ofMillis(500);
 
     /** The time limit of the final phase, which is longer than the last holder can keep the lock. */
-    private static final Duration LAST_TURN = ExpiringLock.TIME.multipliedBy(4);
+    private static final Duration FINAL_PHASE_LIMIT = ExpiringLock.TTL.multipliedBy(4);
 
     private static final String DETAILS =
             "The lock expires after 2 s. Some clients pause for longer than that while they hold it. ";
-    private static final String PROMISE = "the resource never accepts an older token after a newer one";
+    private static final String GUARANTEE = "the resource never accepts an older token after a newer one";
 
-    private final Guarding guarding;
+    private final Guard guard;
 
-    private LockWorkload(Guarding guarding) {
-        this.guarding = guarding;
+    private LockWorkload(Guard guard) {
+        this.guard = guard;
     }
 
     /** Returns the variant in which the holder assumes that it still holds the lock. */
     public static LockWorkload unguarded() {
-        return new LockWorkload(Guarding.NONE);
+        return new LockWorkload(Guard.NONE);
     }
 
     /** Returns the variant in which the holder checks the lock before it uses the resource. */
     public static LockWorkload checked() {
-        return new LockWorkload(Guarding.CHECKED);
+        return new LockWorkload(Guard.CHECKED);
     }
 
     /** Returns the variant in which the resource rejects a token after seeing a higher one. */
     public static LockWorkload fenced() {
-        return new LockWorkload(Guarding.FENCED);
+        return new LockWorkload(Guard.FENCED);
     }
 
     /** Returns a variant of {@link #fenced} that uses the holder's clock time instead of the token. */
     public static LockWorkload fencedByClock() {
-        return new LockWorkload(Guarding.FENCED_BY_CLOCK);
+        return new LockWorkload(Guard.FENCED_BY_CLOCK);
     }
 
     /** Returns a variant of {@link #fenced} in which the holder picks the last number plus one instead of the token. */
     public static LockWorkload fencedByNext() {
-        return new LockWorkload(Guarding.FENCED_BY_NEXT);
+        return new LockWorkload(Guard.FENCED_BY_NEXT);
     }
 
     @Override
     public String name() {
-        return switch (guarding) {
+        return switch (guard) {
             case NONE -> "lock";
             case CHECKED -> "lock-checked";
             case FENCED -> "lock-fenced";
@@ -93,21 +93,21 @@ public final class LockWorkload implements SessionWorkload {
 
     @Override
     public Description description() {
-        return switch (guarding) {
+        return switch (guard) {
             case NONE ->
                 Description.ofLesson(
                         "use a resource under an expiring lock, without checking that they still hold it",
-                        PROMISE,
+                        GUARANTEE,
                         DETAILS + "Nothing guards the resource, so two processes use it at the same time");
             case CHECKED ->
                 Description.ofLesson(
                         "check that they still hold a lock, then use the resource",
-                        PROMISE,
+                        GUARANTEE,
                         DETAILS + "The holder can pause between checking the lock and using the resource");
             case FENCED ->
                 new Description(
                         "use a resource that checks fencing tokens, under an expiring lock",
-                        PROMISE,
+                        GUARANTEE,
                         DETAILS
                                 + "The resource rejects a token once it has seen a higher one. This must hold under every fault",
                         "tokens that are issued twice or decrease, and writes that are accepted with a stale token",
@@ -116,26 +116,26 @@ public final class LockWorkload implements SessionWorkload {
             case FENCED_BY_CLOCK ->
                 Description.ofLesson(
                         "use a resource that rejects old timestamps, while their clocks are skewed",
-                        PROMISE,
+                        GUARANTEE,
                         DETAILS
                                 + "The resource rejects a timestamp older than the latest it has seen. One clock in three is 10 s ahead, so its timestamps are accepted even after the lock has expired");
             case FENCED_BY_NEXT ->
                 Description.ofLesson(
                         "use a resource that rejects low numbers, but pick the next number themselves",
-                        PROMISE,
+                        GUARANTEE,
                         DETAILS
                                 + "The resource rejects a number below the highest it has seen. Each client picks that number plus one, so it is never rejected");
         };
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Locks.class, Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new LockClient(ExpiringLock.of(session), session.need(Transactions.class), guarding);
+        return new LockClient(ExpiringLock.of(session), session.require(Transactions.class), guard);
     }
 
     /**
@@ -146,7 +146,7 @@ public final class LockWorkload implements SessionWorkload {
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.reserve(
-                Math.max(1, options.concurrency() / ONE_SLEEPER_IN), forEver(round(true)), forEver(round(false)));
+                Math.max(1, options.concurrency() / ONE_SLEEPER_IN), forever(round(true)), forever(round(false)));
     }
 
     /**
@@ -156,22 +156,22 @@ public final class LockWorkload implements SessionWorkload {
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.timeLimit(
-                LAST_TURN,
+                FINAL_PHASE_LIMIT,
                 Generators.until(
                         completed -> completed.type() == Operation.Type.OK
                                 && completed.f().equals(USE),
-                        forEver(round(false))));
+                        forever(round(false))));
     }
 
-    private static Generator forEver(Generator round) {
+    private static Generator forever(Generator round) {
         return Generators.eachProcess(Generators.cycle(Integer.MAX_VALUE, round));
     }
 
     private Generator round(boolean sleeps) {
         return Generators.sequence(
-                Generators.untilOk(Generators.delay(BETWEEN_ATTEMPTS, Generators.always(Task.of(ACQUIRE, null)))),
-                guarding == Guarding.CHECKED ? once(CHECK) : Generators.nothing(),
-                sleeps ? Generators.sleep(NAP) : Generators.nothing(),
+                Generators.untilOk(Generators.delay(ACQUIRE_INTERVAL, Generators.always(Task.of(ACQUIRE, null)))),
+                guard == Guard.CHECKED ? once(CHECK) : Generators.nothing(),
+                sleeps ? Generators.sleep(HOLDER_PAUSE) : Generators.nothing(),
                 once(USE),
                 once(USE),
                 once(RELEASE),
@@ -187,8 +187,8 @@ public final class LockWorkload implements SessionWorkload {
      */
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return guarding == Guarding.NONE
-                ? List.of(new WhereRecorded(LockWorkload::hasToken, new Fencing()), new MutualExclusion())
+        return guard == Guard.NONE
+                ? List.of(new ConditionalChecker(LockWorkload::hasToken, new Fencing()), new MutualExclusion())
                 : List.of(new Fencing());
     }
 

@@ -14,7 +14,7 @@ import io.schism.workloads.client.Transactions;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
-import io.schism.workloads.lock.LockClient.Guarding;
+import io.schism.workloads.lock.LockClient.Guard;
 import java.time.Duration;
 import java.util.List;
 
@@ -24,61 +24,62 @@ public final class TimedLockWorkload implements SessionWorkload {
     private static final int ONE_FAST_IN = 3;
 
     /** Less than half the lock's TTL, which is the real time that passes while a fast clock counts the full TTL. */
-    private static final Duration EARLY = ExpiringLock.TIME.multipliedBy(2).dividedBy(5);
+    private static final Duration SAFE_HOLD_TIME =
+            ExpiringLock.TTL.multipliedBy(2).dividedBy(5);
 
-    private static final Duration BETWEEN_STEPS = Duration.ofMillis(100);
+    private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
     private static final Duration AFTER_RELEASE = Duration.ofMillis(300);
 
-    private final Duration use;
+    private final Duration holdTime;
 
-    private TimedLockWorkload(Duration use) {
-        this.use = use;
+    private TimedLockWorkload(Duration holdTime) {
+        this.holdTime = holdTime;
     }
 
     /** Returns the variant in which holders use the resource for the lock's full TTL. */
     public static TimedLockWorkload tooLong() {
-        return new TimedLockWorkload(ExpiringLock.TIME);
+        return new TimedLockWorkload(ExpiringLock.TTL);
     }
 
     /** Returns the variant in which holders stop early enough to tolerate clocks that run up to twice as fast. */
     public static TimedLockWorkload early() {
-        return new TimedLockWorkload(EARLY);
+        return new TimedLockWorkload(SAFE_HOLD_TIME);
     }
 
     @Override
     public String name() {
-        return use.equals(EARLY) ? "lock-timed-early" : "lock-timed";
+        return holdTime.equals(SAFE_HOLD_TIME) ? "lock-timed-early" : "lock-timed";
     }
 
     @Override
     public Description description() {
-        String promise = "the resource never accepts an older token after a newer one";
+        String guarantee = "the resource never accepts an older token after a newer one";
         String details =
                 "A client takes over the lock once another client has held it for 2 s. One clock in three runs at double speed. ";
-        return use.equals(EARLY)
+        return holdTime.equals(SAFE_HOLD_TIME)
                 ? new Description(
                         "use a resource for less than half of the lock's TTL",
-                        promise,
+                        guarantee,
                         details + "Holders stop after 0.8 s, before any clock can have counted 2 s",
                         "locks that are granted to two processes, and tokens that decrease",
                         "bugs in the store's own leases",
                         "the store's own lock API, range reads, historical reads, leases, watches")
                 : Description.ofLesson(
                         "use a resource until the lock expires, while their clocks run at different speeds",
-                        promise,
+                        guarantee,
                         details + "As a result, a holder keeps using the resource for 1 s after losing the lock");
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Locks.class, Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
         return new TimedClient(
-                new LockClient(ExpiringLock.byClientsClocks(session), session.need(Transactions.class), Guarding.NONE),
-                use.toNanos());
+                new LockClient(ExpiringLock.clockBased(session), session.require(Transactions.class), Guard.NONE),
+                holdTime.toNanos());
     }
 
     /** Each process repeatedly acquires the lock, uses the resource until its time is up, and releases the lock. */
@@ -94,7 +95,7 @@ public final class TimedLockWorkload implements SessionWorkload {
     }
 
     private static Generator steps(String f) {
-        return Generators.delay(BETWEEN_STEPS, Generators.always(Task.of(f, null)));
+        return Generators.delay(STEP_INTERVAL, Generators.always(Task.of(f, null)));
     }
 
     @Override
@@ -105,24 +106,24 @@ public final class TimedLockWorkload implements SessionWorkload {
     /** A lock client that checks its own clock before each use of the resource. */
     private static final class TimedClient implements Client {
         private final LockClient client;
-        private final long use;
-        private long acquired;
+        private final long holdTime;
+        private long acquiredAt;
 
-        TimedClient(LockClient client, long use) {
+        TimedClient(LockClient client, long holdTime) {
             this.client = client;
-            this.use = use;
+            this.holdTime = holdTime;
         }
 
         @Override
         public Outcome invoke(Operation invocation) {
             boolean fast = invocation.process() % ONE_FAST_IN == 0;
-            Operation here = invocation.withTime(fast ? 2 * invocation.time() : invocation.time());
-            if (here.f().equals(LockWorkload.ACQUIRE)) {
-                acquired = here.time();
+            Operation localInvocation = invocation.withTime(fast ? 2 * invocation.time() : invocation.time());
+            if (localInvocation.f().equals(LockWorkload.ACQUIRE)) {
+                acquiredAt = localInvocation.time();
             }
-            return here.f().equals(LockWorkload.USE) && here.time() - acquired >= use
-                    ? Outcome.unasked("hold time elapsed")
-                    : client.invoke(here);
+            return localInvocation.f().equals(LockWorkload.USE) && localInvocation.time() - acquiredAt >= holdTime
+                    ? Outcome.skipped("hold time elapsed")
+                    : client.invoke(localInvocation);
         }
 
         @Override

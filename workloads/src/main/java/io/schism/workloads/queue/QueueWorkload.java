@@ -41,7 +41,7 @@ public final class QueueWorkload implements SessionWorkload {
 
     private static final int CRASHES_PER_QUEUE = 2;
     /** Bounds the final drain of a queue that never becomes empty. */
-    private static final int LAST_DEQUEUES = 5_000;
+    private static final int MAX_FINAL_DEQUEUES = 5_000;
 
     @Override
     public String name() {
@@ -60,13 +60,13 @@ public final class QueueWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class, Ranges.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new QueueClient(session.need(Transactions.class), session.need(Ranges.class));
+        return new QueueClient(session.require(Transactions.class), session.require(Ranges.class));
     }
 
     /** Mixes enqueues and dequeues evenly, so that queues are sometimes empty. */
@@ -89,11 +89,11 @@ public final class QueueWorkload implements SessionWorkload {
 
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.sequence(FinalReads.ofKeys(DEQUEUE).used(main).stream()
+        return Generators.sequence(FinalReads.ofKeys(DEQUEUE).usedKeys(main).stream()
                 .map(queue -> new UntilEmpty(
                         queue,
                         false,
-                        Generators.limit(LAST_DEQUEUES, Generators.always(new Task(DEQUEUE, queue, null)))))
+                        Generators.limit(MAX_FINAL_DEQUEUES, Generators.always(new Task(DEQUEUE, queue, null)))))
                 .toArray(Generator[]::new));
     }
 
@@ -140,27 +140,28 @@ public final class QueueWorkload implements SessionWorkload {
                     yield Outcome.ok(element);
                 }
                 case DEQUEUE -> dequeue(prefix);
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
         private Outcome dequeue(String prefix) {
-            Optional<Ranges.Entry> first = StoreException.harmless(() -> ranges.prefix(prefix)).entries().stream()
+            Optional<Ranges.Entry> first = StoreException.beforeWrite(() -> ranges.prefix(prefix)).entries().stream()
                     .min(Comparator.comparingLong(Ranges.Entry::created));
             if (first.isEmpty()) {
                 return Outcome.ok(null);
             }
             String key = first.get().key();
             Object element = Numbers.of(key.substring(prefix.length()));
-            Comparison untouched = Comparison.writtenAt(key, first.get().value().revision());
+            Comparison unchanged =
+                    Comparison.modRevisionIs(key, first.get().value().revision());
             try {
-                return store.run(Txn.of(new Delete(key)).onlyIf(untouched)).succeeded()
+                return store.run(Txn.of(new Delete(key)).onlyIf(unchanged)).succeeded()
                         ? Outcome.ok(element)
                         : Outcome.conflict("concurrent update");
             } catch (StoreException e) {
                 // Record which element the dequeue tried to remove, for ResolvedQueue.
                 Outcome outcome = Outcome.of(e, false);
-                return outcome.type() == Operation.Type.INFO ? outcome.about(element) : outcome;
+                return outcome.type() == Operation.Type.INFO ? outcome.withValue(element) : outcome;
             }
         }
 

@@ -22,29 +22,29 @@ import java.util.Set;
  * has the widest interval, succeeds at the end of the history. This is sound even if the element was never removed: it
  * is then still the head of the queue at the end, so dequeuing it there is legal.
  *
- * @param judge the checker for the resolved history
+ * @param delegate the checker for the resolved history
  */
-record ResolvedQueue(Checker judge) implements Checker {
+record ResolvedQueue(Checker delegate) implements Checker {
     @Override
     public String name() {
-        return judge.name();
+        return delegate.name();
     }
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Set<List<Object>> taken = new HashSet<>();
-        Map<List<Object>, Integer> wanted = new HashMap<>();
+        Set<List<Object>> dequeued = new HashSet<>();
+        Map<List<Object>, Integer> firstAttempts = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             if (!operation.f().equals(QueueWorkload.DEQUEUE) || operation.value() == null) {
                 continue;
             }
             if (operation.type() == Operation.Type.OK) {
-                taken.add(element(operation));
+                dequeued.add(element(operation));
             }
             if (operation.type() == Operation.Type.INFO) {
                 // Keep the attempt that was invoked first, because it has the widest interval.
-                wanted.merge(
+                firstAttempts.merge(
                         element(operation),
                         i,
                         (one, other) -> history.pairOf(one) < history.pairOf(other) ? one : other);
@@ -62,18 +62,18 @@ record ResolvedQueue(Checker judge) implements Checker {
                 continue;
             }
             List<Object> element = element(operation);
-            boolean tookIt = Objects.equals(wanted.get(element), i) && !taken.contains(element);
-            (tookIt ? late : resolved).add(as(operation, tookIt ? Operation.Type.OK : Operation.Type.FAIL));
+            boolean succeeded = Objects.equals(firstAttempts.get(element), i) && !dequeued.contains(element);
+            (succeeded ? late : resolved).add(withType(operation, succeeded ? Operation.Type.OK : Operation.Type.FAIL));
         }
         resolved.addAll(late);
-        return judge.check(History.of(resolved), budget);
+        return delegate.check(History.of(resolved), budget);
     }
 
     private static List<Object> element(Operation operation) {
         return Arrays.asList(operation.key(), operation.value());
     }
 
-    private static Operation as(Operation operation, Operation.Type type) {
+    private static Operation withType(Operation operation, Operation.Type type) {
         return new Operation(
                 operation.index(),
                 operation.time(),

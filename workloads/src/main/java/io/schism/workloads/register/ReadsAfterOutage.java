@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record ReadsAfterOutage(Generator inner, Map<Integer, Reader> readers) implements Generator {
     enum Stage {
-        ANSWERED,
-        UNANSWERED,
-        BACK
+        AVAILABLE,
+        UNAVAILABLE,
+        RECOVERED
     }
 
     /** The state of a reading thread, with the key of its last successful read before an outage. */
@@ -38,7 +38,7 @@ record ReadsAfterOutage(Generator inner, Map<Integer, Reader> readers) implement
         }
         int thread = context.threadOf(emit.operation().process());
         Reader reader = readers.get(thread);
-        Operation operation = reader != null && reader.stage == Stage.BACK
+        Operation operation = reader != null && reader.stage == Stage.RECOVERED
                 ? context.invocation(thread, new Task(RegisterWorkload.READ, reader.key, null))
                 : emit.operation();
         return new Emit(operation, new ReadsAfterOutage(emit.rest(), readers));
@@ -61,10 +61,10 @@ record ReadsAfterOutage(Generator inner, Map<Integer, Reader> readers) implement
 
     private static @Nullable Reader after(@Nullable Reader before, Operation read) {
         if (read.type() != Operation.Type.OK) {
-            return before == null ? null : new Reader(before.key, Stage.UNANSWERED);
+            return before == null ? null : new Reader(before.key, Stage.UNAVAILABLE);
         }
-        return before != null && before.stage == Stage.UNANSWERED && !Objects.equals(before.key, read.key())
-                ? new Reader(before.key, Stage.BACK)
-                : new Reader(read.key(), Stage.ANSWERED);
+        return before != null && before.stage == Stage.UNAVAILABLE && !Objects.equals(before.key, read.key())
+                ? new Reader(before.key, Stage.RECOVERED)
+                : new Reader(read.key(), Stage.AVAILABLE);
     }
 }

@@ -50,13 +50,13 @@ public final class RegisterWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(KeyValue.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new RegisterClient(session.need(KeyValue.class));
+        return new RegisterClient(session.require(KeyValue.class));
     }
 
     /**
@@ -78,13 +78,13 @@ public final class RegisterWorkload implements SessionWorkload {
      * the cost of the check.
      */
     private static Generator oneKey(WorkloadOptions options, int threads, long key) {
-        double part = 0.9 + 0.2 * new SplittableRandom(options.seed() ^ (key + 1) * 0x9E3779B97F4A7C15L).nextDouble();
-        long life = Math.max(1, Math.round(options.operationsPerKey() * part));
+        double jitter = 0.9 + 0.2 * new SplittableRandom(options.seed() ^ (key + 1) * 0x9E3779B97F4A7C15L).nextDouble();
+        long operations = Math.max(1, Math.round(options.operationsPerKey() * jitter));
         Generator reads = Generators.always(Task.of(READ, null));
         Generator mixed = threads < 2 * options.nodes()
                 ? Generators.mix(reads, writes())
                 : Generators.reserve((threads + 1) / 2, reads, writes());
-        return Generators.limit(life, Generators.processLimit(2 * threads + 2, mixed));
+        return Generators.limit(operations, Generators.processLimit(2 * threads + 2, mixed));
     }
 
     private static Generator writes() {
@@ -104,7 +104,7 @@ public final class RegisterWorkload implements SessionWorkload {
 
     @Override
     public Set<CheckerOptions.Name> checkerOptions() {
-        return CheckerOptions.Name.OF_MODELS;
+        return CheckerOptions.Name.MODEL_OPTIONS;
     }
 
     @Override
@@ -125,11 +125,11 @@ public final class RegisterWorkload implements SessionWorkload {
                 }
                 case CAS -> {
                     List<?> values = (List<?>) Objects.requireNonNull(invocation.value(), "value of a cas");
-                    boolean done =
+                    boolean succeeded =
                             store.compareAndSet(key, String.valueOf(values.get(0)), String.valueOf(values.get(1)));
-                    yield done ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
+                    yield succeeded ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
                 }
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
  */
 final class OrderStore {
     /** Bounds the retries. A client loses the race at most once per step and once per compensation. */
-    private static final int LOOKS = 4 * State.STEPS;
+    private static final int MAX_ATTEMPTS = 4 * State.STEPS;
 
     private final Transactions transactions;
 
@@ -33,7 +33,7 @@ final class OrderStore {
 
     /** Starts an order with its first step. Returns false if the order was already aborted. */
     boolean begin(long order) {
-        Txn both = Txn.of(new Put(key(order), State.BEGUN.text()), new Put(step(order, 1), "done"));
+        Txn both = Txn.of(new Put(key(order), State.STARTED.text()), new Put(step(order, 1), "done"));
         return transactions.run(both.onlyIf(Comparison.absent(key(order)))).succeeded();
     }
 
@@ -41,14 +41,14 @@ final class OrderStore {
      * Drives the order to a terminal state.
      *
      * @param from the order's current state
-     * @param refusedAt the step that fails, causing all earlier steps to be compensated, or 0 for none
+     * @param failingStep the step that fails, causing all earlier steps to be compensated, or 0 for none
      * @return true if the order completed, false if it was compensated, or empty if the store lost it (clients never
      *     delete orders)
      */
-    Optional<Boolean> goOn(long order, State from, int refusedAt) {
+    Optional<Boolean> finish(long order, State from, int failingStep) {
         State state = from;
-        for (int look = 0; look < LOOKS && !state.ended(); look++) {
-            State next = next(state, refusedAt);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && !state.terminal(); attempt++) {
+            State next = next(state, failingStep);
             if (move(order, state, next)) {
                 state = next;
                 continue;
@@ -59,17 +59,17 @@ final class OrderStore {
             }
             state = found.get();
         }
-        if (!state.ended()) {
+        if (!state.terminal()) {
             throw new StoreException(Kind.OTHER, "order " + order + " is still in state " + state.text(), null);
         }
-        return Optional.of(state.whole());
+        return Optional.of(state.completed());
     }
 
-    private static State next(State state, int refusedAt) {
+    private static State next(State state, int failingStep) {
         if (!state.forward()) {
             return new State(false, state.steps() - 1);
         }
-        return refusedAt == state.steps() + 1 ? new State(false, state.steps()) : new State(true, state.steps() + 1);
+        return failingStep == state.steps() + 1 ? new State(false, state.steps()) : new State(true, state.steps() + 1);
     }
 
     private boolean move(long order, State from, State to) {
@@ -95,28 +95,28 @@ final class OrderStore {
      * not started is aborted, because its first step may still be in flight and would leave it incomplete.
      */
     void settle(long from, long to) {
-        for (int look = 0; look < LOOKS; look++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Map<Long, Optional<State>> states = states(from, to);
             if (states.values().stream()
-                    .allMatch(state -> state.map(State::ended).orElse(false))) {
+                    .allMatch(state -> state.map(State::terminal).orElse(false))) {
                 return;
             }
-            giveUp(states.keySet().stream()
+            abort(states.keySet().stream()
                     .filter(order ->
                             states.getOrDefault(order, Optional.empty()).isEmpty())
                     .toList());
             states.forEach((order, state) ->
-                    state.ifPresent(open -> goOn(order, open, open.steps() < 2 ? open.steps() + 1 : 0)));
+                    state.ifPresent(open -> finish(order, open, open.steps() < 2 ? open.steps() + 1 : 0)));
         }
         throw new StoreException(Kind.OTHER, "orders from " + from + " to " + to + " are not settled yet", null);
     }
 
-    private void giveUp(List<Long> missing) {
+    private void abort(List<Long> missing) {
         if (!missing.isEmpty()) {
             List<Comparison> guards =
                     missing.stream().map(order -> Comparison.absent(key(order))).toList();
             List<StoreRequest> marks = missing.stream()
-                    .<StoreRequest>map(order -> new Put(key(order), State.UNDONE.text()))
+                    .<StoreRequest>map(order -> new Put(key(order), State.COMPENSATED.text()))
                     .toList();
             transactions.run(new Txn(guards, marks));
         }
@@ -143,14 +143,14 @@ final class OrderStore {
             }
         }
         List<Optional<Versioned>> values = transactions.get(keys);
-        List<Map<String, Object>> seen = new ArrayList<>();
+        List<Map<String, Object>> snapshot = new ArrayList<>();
         for (int i = 0; i < values.size(); i += State.STEPS) {
             List<Boolean> steps = values.subList(i, i + State.STEPS).stream()
                     .map(Optional::isPresent)
                     .toList();
-            seen.add(new TreeMap<>(Map.of("order", from + i / State.STEPS, "steps", steps)));
+            snapshot.add(new TreeMap<>(Map.of("order", from + i / State.STEPS, "steps", steps)));
         }
-        return seen;
+        return snapshot;
     }
 
     private static String key(long order) {
@@ -174,8 +174,8 @@ final class OrderStore {
      */
     record State(boolean forward, int steps) {
         static final int STEPS = 3;
-        static final State BEGUN = new State(true, 1);
-        static final State UNDONE = new State(false, 0);
+        static final State STARTED = new State(true, 1);
+        static final State COMPENSATED = new State(false, 0);
 
         /** Parses the stored form, such as {@code +2} or {@code -1}. */
         static State of(String text) {
@@ -186,12 +186,12 @@ final class OrderStore {
             return (forward ? "+" : "-") + steps;
         }
 
-        boolean whole() {
+        boolean completed() {
             return forward && steps == STEPS;
         }
 
-        boolean ended() {
-            return whole() || equals(UNDONE);
+        boolean terminal() {
+            return completed() || equals(COMPENSATED);
         }
     }
 }

@@ -32,7 +32,7 @@ public final class SagaWorkload implements SessionWorkload {
     private static final long BATCH = 25;
 
     private static final int RECENT = 4;
-    private static final int SEEN_AT_ONCE = 5;
+    private static final int INSPECT_WINDOW = 5;
 
     @Override
     public String name() {
@@ -52,13 +52,13 @@ public final class SagaWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new SagaClient(new OrderStore(session.need(Transactions.class)));
+        return new SagaClient(new OrderStore(session.require(Transactions.class)));
     }
 
     /**
@@ -69,14 +69,14 @@ public final class SagaWorkload implements SessionWorkload {
     public Generator generator(WorkloadOptions options) {
         return Generators.unfold(0L, (next, random) -> {
             if (next == 0 || random.nextBoolean()) {
-                long refusedAt = random.nextInt(3) == 0 ? 2 + random.nextInt(2) : 0;
-                return Task.of(PLACE, new TreeMap<>(Map.of("order", next, "refusedAt", refusedAt)))
+                long failingStep = random.nextInt(3) == 0 ? 2 + random.nextInt(2) : 0;
+                return Task.of(PLACE, new TreeMap<>(Map.of("order", next, "refusedAt", failingStep)))
                         .then(next + 1);
             }
             long order = Math.max(0, next - 1 - random.nextInt(RECENT));
             Task task = random.nextBoolean()
                     ? range(SETTLE, order, order + 1)
-                    : range(INSPECT, Math.max(0, order - SEEN_AT_ONCE), order + 1);
+                    : range(INSPECT, Math.max(0, order - INSPECT_WINDOW), order + 1);
             return task.then(next);
         });
     }
@@ -95,12 +95,12 @@ public final class SagaWorkload implements SessionWorkload {
                         .max()
                         .orElse(-1);
         return Generators.phases(
-                FinalReads.somewhere(batches(SETTLE, orders), options.nodes()),
-                FinalReads.somewhere(batches(INSPECT, orders), options.nodes()));
+                FinalReads.onAnyNode(batches(SETTLE, orders), options.nodes()),
+                FinalReads.onAnyNode(batches(INSPECT, orders), options.nodes()));
     }
 
-    private static long order(Operation placing) {
-        return placing.value() instanceof Map<?, ?> value && value.get("order") instanceof Long order ? order : -1;
+    private static long order(Operation operation) {
+        return operation.value() instanceof Map<?, ?> value && value.get("order") instanceof Long order ? order : -1;
     }
 
     private static List<Task> batches(String f, long orders) {
@@ -125,21 +125,21 @@ public final class SagaWorkload implements SessionWorkload {
                     yield Outcome.ok(value);
                 }
                 case INSPECT -> {
-                    Map<Object, Object> seen = new TreeMap<>();
-                    value.forEach((name, number) -> seen.put(name, number));
-                    seen.put("orders", orders.inspect(number(value, "from"), number(value, "to")));
-                    yield Outcome.ok(seen);
+                    Map<Object, Object> result = new TreeMap<>();
+                    value.forEach((name, number) -> result.put(name, number));
+                    result.put("orders", orders.inspect(number(value, "from"), number(value, "to")));
+                    yield Outcome.ok(result);
                 }
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
-        private Outcome place(long order, int refusedAt) {
+        private Outcome place(long order, int failingStep) {
             if (!orders.begin(order)) {
                 return Outcome.fail("order was aborted before it started");
             }
-            String end = StoreException.halfway(() -> orders.goOn(order, OrderStore.State.BEGUN, refusedAt))
-                    .map(whole -> whole ? "whole" : "undone")
+            String end = StoreException.afterWrite(() -> orders.finish(order, OrderStore.State.STARTED, failingStep))
+                    .map(completed -> completed ? "whole" : "undone")
                     .orElse("gone");
             return Outcome.ok(new TreeMap<>(Map.of("order", order, "end", end)));
         }

@@ -2,15 +2,15 @@ package io.schism.workloads.set;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Keys;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Told;
+import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.PositionedStore;
-import io.schism.workloads.client.PositionedStore.Feed;
+import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.RevisionedStore.WatchStream;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
@@ -26,26 +26,26 @@ import org.jspecify.annotations.Nullable;
  * watch. Not thread-safe.
  */
 final class CachingClient implements Client {
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration WATCH_TIMEOUT = Duration.ofMillis(500);
     private static final String PREFIX = "cached/";
     private static final long EMPTY = -1;
 
-    private final PositionedStore store;
-    private final boolean careful;
+    private final RevisionedStore store;
+    private final boolean reloadOnCompaction;
     private final Map<String, TreeSet<Long>> cache = new HashMap<>();
     /** The revision that the client believes its cache reflects. */
-    private long position = EMPTY;
+    private long revision = EMPTY;
 
-    private @Nullable Feed feed;
+    private @Nullable WatchStream watch;
 
     /**
      * Creates a client with an empty cache.
      *
-     * @param careful whether to reload the cache after missing events to compaction
+     * @param reloadOnCompaction whether to reload the cache after missing events to compaction
      */
-    CachingClient(PositionedStore store, boolean careful) {
+    CachingClient(RevisionedStore store, boolean reloadOnCompaction) {
         this.store = store;
-        this.careful = careful;
+        this.reloadOnCompaction = reloadOnCompaction;
     }
 
     @Override
@@ -54,50 +54,50 @@ final class CachingClient implements Client {
         return switch (invocation.f()) {
             case SetWorkload.ADD -> {
                 Object element = Objects.requireNonNull(invocation.value(), "element");
-                var unused = store.answer(new Put(PREFIX + set + "/" + element, set + "." + element));
+                var unused = store.execute(new Put(PREFIX + set + "/" + element, set + "." + element));
                 yield Outcome.ok(element);
             }
             case SetWorkload.READ -> {
-                follow(store.answer(new Get(PREFIX)).position());
+                follow(store.execute(new Get(PREFIX)).revision());
                 yield Outcome.ok(List.copyOf(cache.getOrDefault(set, new TreeSet<>())));
             }
-            default -> throw Client.unknown(invocation);
+            default -> throw Client.unknownOperation(invocation);
         };
     }
 
     /** Applies events until the cache reaches the given revision. */
-    private void follow(long now) {
-        if (position == EMPTY) {
-            Found all = (Found) store.answer(new Get(Keys.prefix(PREFIX)));
+    private void follow(long targetRevision) {
+        if (revision == EMPTY) {
+            GetResult all = (GetResult) store.execute(new Get(KeyRange.prefix(PREFIX)));
             cache.clear();
-            all.entries().forEach(this::take);
-            position = all.position();
+            all.entries().forEach(this::apply);
+            revision = all.revision();
         }
-        while (position < now) {
-            Told told = next(now);
-            told.changes().forEach(this::take);
-            position = Math.max(position, told.position()); // an empty response may have revision 0
+        while (revision < targetRevision) {
+            WatchResponse response = next(targetRevision);
+            response.changes().forEach(this::apply);
+            revision = Math.max(revision, response.revision()); // an empty response may have revision 0
         }
     }
 
-    private Told next(long now) {
+    private WatchResponse next(long targetRevision) {
         try {
-            feed = feed == null ? store.changes(position + 1) : feed;
-            return feed.next(PATIENCE)
+            watch = watch == null ? store.watch(revision + 1) : watch;
+            return watch.next(WATCH_TIMEOUT)
                     .orElseThrow(() -> new StoreException(
                             Kind.TIMEOUT,
-                            "the cache is at revision " + position + " but the store is at revision " + now,
+                            "the cache is at revision " + revision + " but the store is at revision " + targetRevision,
                             null));
         } catch (StoreException e) {
             close();
             if (e.kind() == Kind.COMPACTED) {
-                position = careful ? EMPTY : now;
+                revision = reloadOnCompaction ? EMPTY : targetRevision;
             }
             throw e;
         }
     }
 
-    private void take(Entry entry) {
+    private void apply(Entry entry) {
         if (!entry.key().startsWith(PREFIX)) {
             return; // not a key of this workload
         }
@@ -112,9 +112,9 @@ final class CachingClient implements Client {
 
     @Override
     public void close() {
-        if (feed != null) {
-            feed.close();
-            feed = null;
+        if (watch != null) {
+            watch.close();
+            watch = null;
         }
     }
 }

@@ -12,7 +12,7 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Numbers;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.PositionedStore;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.Transactions;
@@ -34,7 +34,7 @@ public final class SetWorkload implements SessionWorkload {
         STORE,
         CACHE,
         /** A cache that ignores missed events. */
-        CARELESS_CACHE
+        NAIVE_CACHE
     }
 
     private final Source source;
@@ -54,8 +54,8 @@ public final class SetWorkload implements SessionWorkload {
     }
 
     /** Returns the {@code cache-naive} lesson, whose clients ignore missed events. */
-    public static SetWorkload carelesslyCached() {
-        return new SetWorkload(Source.CARELESS_CACHE);
+    public static SetWorkload naivelyCached() {
+        return new SetWorkload(Source.NAIVE_CACHE);
     }
 
     @Override
@@ -63,14 +63,14 @@ public final class SetWorkload implements SessionWorkload {
         return switch (source) {
             case STORE -> "set";
             case CACHE -> "cache";
-            case CARELESS_CACHE -> "cache-naive";
+            case NAIVE_CACHE -> "cache-naive";
         };
     }
 
     @Override
     public Description description() {
         return switch (source) {
-            case STORE -> ofStore();
+            case STORE -> storeDescription();
             case CACHE ->
                 new Description(
                         "cache all sets, keep the cache current with a watch, and read from the cache",
@@ -80,7 +80,7 @@ public final class SetWorkload implements SessionWorkload {
                         "events that a node omits or delivers too late, including after it installs a snapshot",
                         "duplicated or reordered events",
                         "deletes, compare-and-set, historical reads, leases");
-            case CARELESS_CACHE ->
+            case NAIVE_CACHE ->
                 new Description(
                         "behave as in `cache`, but ignore missed events",
                         "a cache that has applied every event is complete",
@@ -93,7 +93,7 @@ public final class SetWorkload implements SessionWorkload {
         };
     }
 
-    private static Description ofStore() {
+    private static Description storeDescription() {
         return new Description(
                 "add elements to sets with compare-and-set, and read them",
                 "no acknowledged element is lost, and no read is stale",
@@ -104,15 +104,15 @@ public final class SetWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
-        return source == Source.STORE ? List.of(Transactions.class) : List.of(PositionedStore.class);
+    public List<Class<?>> requiredCapabilities() {
+        return source == Source.STORE ? List.of(Transactions.class) : List.of(RevisionedStore.class);
     }
 
     @Override
     public Client client(Session session) {
         return source == Source.STORE
-                ? new SetClient(session.need(Transactions.class))
-                : new CachingClient(session.need(PositionedStore.class), source == Source.CACHE);
+                ? new SetClient(session.require(Transactions.class))
+                : new CachingClient(session.require(RevisionedStore.class), source == Source.CACHE);
     }
 
     /**
@@ -134,8 +134,8 @@ public final class SetWorkload implements SessionWorkload {
 
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.everywhere(
-                FinalReads.ofKeys(READ).used(main).stream()
+        return FinalReads.onEveryNode(
+                FinalReads.ofKeys(READ).usedKeys(main).stream()
                         .map(key -> new Task(READ, key, null))
                         .toList(),
                 options.nodes());
@@ -159,12 +159,12 @@ public final class SetWorkload implements SessionWorkload {
             return switch (invocation.f()) {
                 case READ -> Outcome.ok(Numbers.list(store.get(key)));
                 case ADD -> add(key, Objects.requireNonNull(invocation.value(), "element"));
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
         private Outcome add(String key, Object element) {
-            Optional<Versioned> before = StoreException.harmless(() -> store.get(key));
+            Optional<Versioned> before = StoreException.beforeWrite(() -> store.get(key));
             boolean added = store.replace(key, before, Numbers.extended(before, element));
             return added ? Outcome.ok(element) : Outcome.conflict("concurrent update");
         }

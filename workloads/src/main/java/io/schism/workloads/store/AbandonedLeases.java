@@ -2,15 +2,15 @@ package io.schism.workloads.store;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Keys;
+import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Leased;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
@@ -25,15 +25,15 @@ import java.util.Set;
  */
 final class AbandonedLeases {
     private static final String PREFIX = "left";
-    private static final Get ALL = new Get(Keys.prefix(PREFIX));
+    private static final Get ALL = new Get(KeyRange.prefix(PREFIX));
 
     /** The longest TTL to wait for. */
     private static final Grant SHORT = new Grant(2);
 
-    private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Slightly longer than the checker allows for expiry. */
-    private static final Duration PATIENCE = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
+    private static final Duration EXPIRY_TIMEOUT = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
 
     private AbandonedLeases() {}
 
@@ -43,17 +43,19 @@ final class AbandonedLeases {
     }
 
     /** Polls until the marker keys are gone. The interleaved grants show the checker that the leader did not change. */
-    static Generator awaited(History main) {
+    static Generator awaitExpiry(History main) {
         Set<Long> leases = grantedEarly(main);
         if (leases.isEmpty()) {
             return Generators.nothing();
         }
-        Generator asking = Generators.unfold(true, (reads, random) -> {
+        Generator polling = Generators.unfold(true, (reads, random) -> {
             StoreRequest request = reads ? ALL : SHORT;
             return Task.of(request.f(), request.json()).then(!reads);
         });
         return Generators.timeLimit(
-                PATIENCE, Generators.until(answer -> gone(leases, answer), Generators.delay(BETWEEN_REQUESTS, asking)));
+                EXPIRY_TIMEOUT,
+                Generators.until(
+                        completion -> allExpired(leases, completion), Generators.delay(POLL_INTERVAL, polling)));
     }
 
     private static Set<Long> grantedEarly(History main) {
@@ -61,7 +63,7 @@ final class AbandonedLeases {
         for (Operation operation : main.operations().subList(0, main.size() / 2)) {
             if (operation.type() == Operation.Type.OK
                     && operation.f().equals(SHORT.f())
-                    && StoreAnswer.of(SHORT, operation.value()) instanceof Leased leased
+                    && StoreResponse.of(SHORT, operation.value()) instanceof LeaseResponse leased
                     && leased.seconds() <= SHORT.seconds()) {
                 leases.add(leased.lease());
             }
@@ -69,10 +71,10 @@ final class AbandonedLeases {
         return leases;
     }
 
-    private static boolean gone(Set<Long> leases, Operation answer) {
-        return answer.type() == Operation.Type.OK
-                && answer.f().equals(ALL.f())
-                && StoreAnswer.of(ALL, answer.value()) instanceof Found found
+    private static boolean allExpired(Set<Long> leases, Operation completion) {
+        return completion.type() == Operation.Type.OK
+                && completion.f().equals(ALL.f())
+                && StoreResponse.of(ALL, completion.value()) instanceof GetResult found
                 && found.entries().stream().noneMatch(entry -> leases.contains(entry.lease()));
     }
 }

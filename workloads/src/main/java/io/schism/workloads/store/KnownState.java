@@ -1,13 +1,13 @@
 package io.schism.workloads.store;
 
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Acquired;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +22,11 @@ final class KnownState {
     static final int KEYS = 12;
 
     /** The highest revision in any response. */
-    long position = 1;
+    long revision = 1;
     /** The counter for the next value. Each value is written only once. */
     long values;
     /** Per key: the latest known entry, which may be a deletion. */
-    final @Nullable Entry[] newest;
+    final @Nullable Entry[] latest;
     /** Per node: the next revision to watch from. */
     final long[] from;
     /** The highest revision that may have been compacted, or 0 if no compaction was requested. */
@@ -35,24 +35,24 @@ final class KnownState {
     final long[] ahead;
 
     /** Per node: the highest known revision when the read-only client last read from it. */
-    final long[] askedFor;
+    final long[] lastReadRevision;
     /** Per node: a bit mask of the shared keys that were written on another node and are yet to be read here. */
     final int[] unread;
 
     /** The start time of the last burst, in nanoseconds. */
-    long burstBegan;
+    long burstStart;
     /** The number of transactions left in the burst. */
     int burstLeft;
 
     final ClientState[] clients;
     /** Per client: the leases that it keeps alive. */
-    final Herd[] herds;
+    final LeasePool[] leasePools;
 
     /**
      * The state of one client.
      *
      * @param thread the thread that sends its requests
-     * @param asked the request in flight, or null
+     * @param inFlight the request in flight, or null
      * @param sent when the last request was sent, in nanoseconds
      * @param lease its lease ID, or 0
      * @param granted when that lease was granted, in nanoseconds
@@ -61,25 +61,25 @@ final class KnownState {
      */
     record ClientState(
             int thread,
-            @Nullable StoreRequest asked,
+            @Nullable StoreRequest inFlight,
             long sent,
             long lease,
             long granted,
-            @Nullable Acquired held,
+            @Nullable AcquireResponse held,
             @Nullable Changes watch) {
         static ClientState on(int thread) {
             return new ClientState(thread, null, Long.MIN_VALUE, 0, 0, null, null);
         }
 
         ClientState movedTo(int other) {
-            return new ClientState(other, asked, sent, lease, granted, held, watch);
+            return new ClientState(other, inFlight, sent, lease, granted, held, watch);
         }
 
-        ClientState asking(StoreRequest request, long time) {
+        ClientState withRequest(StoreRequest request, long time) {
             return new ClientState(thread, request, time, lease, granted, held, null);
         }
 
-        ClientState answered() {
+        ClientState completed() {
             return holding(held);
         }
 
@@ -87,7 +87,7 @@ final class KnownState {
             return new ClientState(thread, null, sent, id, time, null, null);
         }
 
-        ClientState holding(@Nullable Acquired won) {
+        ClientState holding(@Nullable AcquireResponse won) {
             return new ClientState(thread, null, sent, lease, granted, won, null);
         }
 
@@ -103,58 +103,58 @@ final class KnownState {
      * @param next the index of the next lease to keep alive
      * @param fresh a lease that has no key yet, or 0
      */
-    record Herd(long[] leases, int next, long fresh) {
-        static final Herd NONE = new Herd(new long[0], 0, 0);
+    record LeasePool(long[] leases, int next, long fresh) {
+        static final LeasePool NONE = new LeasePool(new long[0], 0, 0);
 
-        Herd granted(long lease) {
-            return new Herd(leases, next, lease);
+        LeasePool granted(long lease) {
+            return new LeasePool(leases, next, lease);
         }
 
         /** Adds the fresh lease to the pool, now that it has a key. */
-        Herd joined() {
+        LeasePool joined() {
             long[] more = Arrays.copyOf(leases, leases.length + 1);
             more[leases.length] = fresh;
-            return new Herd(more, next, 0);
+            return new LeasePool(more, next, 0);
         }
 
-        Herd renewed() {
-            return new Herd(leases, (next + 1) % leases.length, fresh);
+        LeasePool renewed() {
+            return new LeasePool(leases, (next + 1) % leases.length, fresh);
         }
 
         /** Removes the current lease, which no longer exists. */
-        Herd lost() {
+        LeasePool lost() {
             long[] fewer = Arrays.copyOf(leases, leases.length - 1);
             System.arraycopy(leases, next + 1, fewer, next, fewer.length - next);
-            return new Herd(fewer, next == fewer.length ? 0 : next, fresh);
+            return new LeasePool(fewer, next == fewer.length ? 0 : next, fresh);
         }
     }
 
     KnownState(int count, int nodes) {
-        newest = new Entry[KEYS];
+        latest = new Entry[KEYS];
         from = new long[nodes];
         ahead = new long[nodes];
-        askedFor = new long[nodes];
+        lastReadRevision = new long[nodes];
         unread = new int[nodes];
         clients = new ClientState[count];
-        herds = new Herd[count];
-        Arrays.fill(herds, Herd.NONE);
+        leasePools = new LeasePool[count];
+        Arrays.fill(leasePools, LeasePool.NONE);
         Arrays.fill(from, 1);
         Arrays.setAll(clients, ClientState::on);
     }
 
     private KnownState(KnownState other) {
-        position = other.position;
+        revision = other.revision;
         values = other.values;
-        newest = other.newest.clone();
+        latest = other.latest.clone();
         from = other.from.clone();
         compacted = other.compacted;
-        burstBegan = other.burstBegan;
+        burstStart = other.burstStart;
         burstLeft = other.burstLeft;
         ahead = other.ahead.clone();
-        askedFor = other.askedFor.clone();
+        lastReadRevision = other.lastReadRevision.clone();
         unread = other.unread.clone();
         clients = other.clients.clone();
-        herds = other.herds.clone();
+        leasePools = other.leasePools.clone();
     }
 
     KnownState copy() {
@@ -176,16 +176,16 @@ final class KnownState {
     }
 
     /** Updates the state from a response. */
-    void learn(StoreAnswer answer) {
-        if (answer instanceof Told told) {
-            learn(told.changes()); // ignore the response's revision, which may be in the future
+    void learn(StoreResponse response) {
+        if (response instanceof WatchResponse delivered) {
+            learn(delivered.changes()); // ignore the response's revision, which may be in the future
             return;
         }
-        position = Math.max(position, answer.position());
-        if (answer instanceof Found found) {
+        revision = Math.max(revision, response.revision());
+        if (response instanceof GetResult found) {
             learn(found.entries());
-        } else if (answer instanceof Decided decided) {
-            decided.answers().forEach(this::learn);
+        } else if (response instanceof TxnResult txnResponse) {
+            txnResponse.responses().forEach(this::learn);
         }
     }
 
@@ -195,15 +195,15 @@ final class KnownState {
             if (number < 0) {
                 continue;
             }
-            Entry before = newest[number];
-            if (before == null || before.modified() < entry.modified()) {
-                newest[number] = entry;
+            Entry before = latest[number];
+            if (before == null || before.modRevision() < entry.modRevision()) {
+                latest[number] = entry;
             }
         }
     }
 
     /** Returns the revision up to which some node has delivered every event. */
-    long told() {
+    long delivered() {
         return Arrays.stream(from).max().orElse(1) - 1;
     }
 

@@ -2,13 +2,13 @@ package io.schism.workloads.store;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.PositionedStore;
-import io.schism.workloads.client.PositionedStore.Feed;
+import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.RevisionedStore.WatchStream;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 /** Sends each request unchanged, and keeps a watch stream open between operations. */
 final class StoreClient implements Client {
     /** How long a watch operation waits for its first event. */
-    private static final Duration PATIENCE = Duration.ofMillis(300);
+    private static final Duration FIRST_EVENT_TIMEOUT = Duration.ofMillis(300);
     /** How long a watch operation collects events. Kept short, because the checker dates events by their operation. */
-    private static final long COLLECTING_NANOS = 20_000_000;
+    private static final long COLLECT_WINDOW_NANOS = 20_000_000;
 
-    private static final int MOST_CHANGES = 5_000;
+    private static final int MAX_EVENTS = 5_000;
 
-    private final PositionedStore store;
-    private volatile @Nullable Feed feed;
+    private final RevisionedStore store;
+    private volatile @Nullable WatchStream stream;
     /** The request that continues the open stream. */
     private @Nullable Changes next;
 
-    StoreClient(PositionedStore store) {
+    StoreClient(RevisionedStore store) {
         this.store = store;
     }
 
@@ -39,58 +39,58 @@ final class StoreClient implements Client {
         StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
         return request instanceof Changes changes
                 ? follow(changes)
-                : Outcome.ok(store.answer(request).json());
+                : Outcome.ok(store.execute(request).json());
     }
 
     private Outcome follow(Changes request) {
         List<Entry> changes = new ArrayList<>();
         List<Entry> previous = new ArrayList<>();
-        long position = request.from() - 1;
+        long revision = request.from() - 1;
         try {
-            Feed open = open(request);
-            long until = System.nanoTime() + COLLECTING_NANOS;
-            Optional<Told> told = open.next(PATIENCE);
-            while (told.isPresent()) {
-                changes.addAll(told.get().changes());
-                previous.addAll(told.get().previous());
-                position = Math.max(position, told.get().position());
-                long left = until - System.nanoTime();
-                if (left <= 0 || changes.size() >= MOST_CHANGES) {
+            WatchStream open = open(request);
+            long deadline = System.nanoTime() + COLLECT_WINDOW_NANOS;
+            Optional<WatchResponse> response = open.next(FIRST_EVENT_TIMEOUT);
+            while (response.isPresent()) {
+                changes.addAll(response.get().changes());
+                previous.addAll(response.get().previous());
+                revision = Math.max(revision, response.get().revision());
+                long remainingNanos = deadline - System.nanoTime();
+                if (remainingNanos <= 0 || changes.size() >= MAX_EVENTS) {
                     break;
                 }
-                told = open.next(Duration.ofNanos(left));
+                response = open.next(Duration.ofNanos(remainingNanos));
             }
         } catch (StoreException e) {
-            closeFeed();
+            closeStream();
             if (changes.isEmpty()) {
                 throw e;
             }
         }
-        next = new Changes(position + 1, false, request.until(), request.node(), request.watched());
-        if (request.anew()) {
-            closeFeed();
+        next = new Changes(revision + 1, false, request.until(), request.node(), request.watched());
+        if (request.newWatch()) {
+            closeStream();
         }
-        return Outcome.ok(new Told(position, changes, previous).json());
+        return Outcome.ok(new WatchResponse(revision, changes, previous).json());
     }
 
-    private Feed open(Changes request) {
-        Feed open = feed;
+    private WatchStream open(Changes request) {
+        WatchStream open = stream;
         if (open != null && !request.equals(next)) {
-            closeFeed();
+            closeStream();
             open = null;
         }
         if (open == null) {
             open = request.watched() == null
-                    ? store.changes(request.from())
-                    : store.changes(request.from(), request.watched());
-            feed = open;
+                    ? store.watch(request.from())
+                    : store.watch(request.from(), request.watched());
+            stream = open;
         }
         return open;
     }
 
-    private void closeFeed() {
-        Feed open = feed;
-        feed = null;
+    private void closeStream() {
+        WatchStream open = stream;
+        stream = null;
         if (open != null) {
             open.close();
         }
@@ -103,6 +103,6 @@ final class StoreClient implements Client {
 
     @Override
     public void close() {
-        closeFeed();
+        closeStream();
     }
 }

@@ -1,9 +1,6 @@
 package io.schism.workloads.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Acquired;
-import io.schism.checkers.replay.StoreAnswer.Leased;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
@@ -11,20 +8,23 @@ import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Release;
-import io.schism.checkers.replay.StoreRequest.Renew;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.PositionedStore.Extra;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
 import io.schism.workloads.store.KnownState.ClientState;
-import io.schism.workloads.store.KnownState.Herd;
+import io.schism.workloads.store.KnownState.LeasePool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,40 +45,40 @@ import java.util.random.RandomGenerator;
  * burst of transactions every few seconds.
  */
 final class StoreGenerator implements Generator {
-    private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
-    private static final long LEASE_LIFE = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration MIN_TTL = Duration.ofSeconds(2);
+    private static final long LEASE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** A sentinel grant time, old enough that the lease is revoked next. */
-    private static final long TO_REVOKE = -2 * LEASE_LIFE;
+    private static final long TO_REVOKE = -2 * LEASE_LIFETIME_NANOS;
 
     /** How long a client waits for a response before it moves to a spare thread. */
-    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(1);
+    private static final long HANDOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The length of the alternating periods with and without compaction. Without it, a disconnected watch builds up a
      * backlog.
      */
-    private static final long COMPACTING = TimeUnit.SECONDS.toNanos(8);
+    private static final long COMPACTION_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /** Longer than the request timeout, so that bursts do not overlap. */
-    private static final long BETWEEN_BURSTS = TimeUnit.SECONDS.toNanos(5);
+    private static final long BURST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The number of clients that a node needs before any of its threads become spares. */
-    private static final int FEWEST_CLIENTS = 8;
+    private static final int MIN_CLIENTS_PER_NODE = 8;
 
     private static final String LOCK = "lock";
     private static final String ELECTION = "election";
 
     private final WorkloadOptions options;
     private final int nodes;
-    private final Sizes sizes;
+    private final ScaleParameters sizes;
     private final KnownState known;
 
-    StoreGenerator(WorkloadOptions options, Sizes sizes) {
+    StoreGenerator(WorkloadOptions options, ScaleParameters sizes) {
         this(options, sizes, new KnownState(clients(options.concurrency(), options.nodes()), options.nodes()));
     }
 
-    private StoreGenerator(WorkloadOptions options, Sizes sizes, KnownState known) {
+    private StoreGenerator(WorkloadOptions options, ScaleParameters sizes, KnownState known) {
         this.options = options;
         this.nodes = options.nodes();
         this.sizes = sizes;
@@ -90,55 +90,56 @@ final class StoreGenerator implements Generator {
             throw new IllegalArgumentException(
                     "concurrency (" + threads + ") must be at least 2: one process watches while the others write");
         }
-        return Math.min(threads, nodes * Math.max(FEWEST_CLIENTS, threads / nodes / 4));
+        return Math.min(threads, nodes * Math.max(MIN_CLIENTS_PER_NODE, threads / nodes / 4));
     }
 
     private enum Role {
-        FOLLOWS,
-        WATCHES,
-        USES,
-        ASKS,
-        CHANGES_LEASES,
-        KEEPS_LEASES,
-        LOCKS,
-        LOOKS_AHEAD,
-        LOOKS_BACK
+        FULL_WATCHER,
+        FILTERED_WATCHER,
+        READER_WRITER,
+        READER,
+        LEASE_CHURNER,
+        LEASE_KEEPER,
+        LOCKER,
+        FUTURE_WATCHER,
+        PAST_WATCHER
     }
 
     private Role role(int client) {
         if (known.clients.length < 2 * nodes) {
-            return client == 0 ? Role.FOLLOWS : Role.USES;
+            return client == 0 ? Role.FULL_WATCHER : Role.READER_WRITER;
         }
         return switch (client / nodes) {
-            case 0 -> Role.FOLLOWS;
-            case 2 -> options.leases() ? Role.CHANGES_LEASES : Role.LOOKS_BACK;
-            case 4 -> options.leases() ? Role.LOCKS : Role.ASKS;
-            case 5, 11, 12, 13 -> options.leases() ? Role.KEEPS_LEASES : Role.USES;
-            case 6 -> options.extras().contains(Extra.FUTURE_FEEDS) ? Role.LOOKS_AHEAD : Role.USES;
-            case 7 -> options.leases() ? Role.LOOKS_BACK : Role.USES;
-            case 8 -> options.leases() ? Role.ASKS : Role.USES;
-            case 9, 10 -> options.extras().contains(Extra.NARROW_FEEDS) ? Role.WATCHES : Role.USES;
-            default -> Role.USES;
+            case 0 -> Role.FULL_WATCHER;
+            case 2 -> options.leases() ? Role.LEASE_CHURNER : Role.PAST_WATCHER;
+            case 4 -> options.leases() ? Role.LOCKER : Role.READER;
+            case 5, 11, 12, 13 -> options.leases() ? Role.LEASE_KEEPER : Role.READER_WRITER;
+            case 6 -> options.extras().contains(Feature.FUTURE_WATCHES) ? Role.FUTURE_WATCHER : Role.READER_WRITER;
+            case 7 -> options.leases() ? Role.PAST_WATCHER : Role.READER_WRITER;
+            case 8 -> options.leases() ? Role.READER : Role.READER_WRITER;
+            case 9, 10 ->
+                options.extras().contains(Feature.FILTERED_WATCHES) ? Role.FILTERED_WATCHER : Role.READER_WRITER;
+            default -> Role.READER_WRITER;
         };
     }
 
     @Override
     public Next next(Context context) {
-        if (known.burstLeft > 0 || context.time() - known.burstBegan > BETWEEN_BURSTS) {
+        if (known.burstLeft > 0 || context.time() - known.burstStart > BURST_INTERVAL_NANOS) {
             return burst(context);
         }
         int first = context.reseeded().choose(known.clients.length);
         for (int i = 0; i < known.clients.length; i++) {
             int client = (first + i) % known.clients.length;
             ClientState state = known.clients[client];
-            if (state.asked() == null && context.isFree(state.thread()) && due(client, context.time())) {
+            if (state.inFlight() == null && context.isFree(state.thread()) && due(client, context.time())) {
                 return emit(context, client);
             }
-            int spare = impatient(client, context.time()) ? spareThread(context, client % nodes) : -1;
+            int spare = shouldHandOff(client, context.time()) ? spareThread(context, client % nodes) : -1;
             if (spare >= 0) {
                 KnownState after = known.copy();
                 after.clients[client] = state.movedTo(spare);
-                unanswered(after, client, Objects.requireNonNull(state.asked()), Operation.Type.INFO, false);
+                onFailure(after, client, Objects.requireNonNull(state.inFlight()), Operation.Type.INFO, false);
                 return new StoreGenerator(options, sizes, after).next(context);
             }
         }
@@ -152,7 +153,7 @@ final class StoreGenerator implements Generator {
     private Next burst(Context context) {
         KnownState after = known.copy();
         if (known.burstLeft == 0) {
-            after.burstBegan = context.time();
+            after.burstStart = context.time();
             after.burstLeft = Math.min(sizes.burst(), (context.threads() - known.clients.length) / 2);
             return new StoreGenerator(options, sizes, after).next(context);
         }
@@ -161,7 +162,7 @@ final class StoreGenerator implements Generator {
             after.burstLeft = 0;
             return new StoreGenerator(options, sizes, after).next(context);
         }
-        Txn txn = new Requests(after, context.random(), options, sizes).txn();
+        Txn txn = new RandomRequests(after, context.random(), options, sizes).txn();
         return new Emit(
                 context.invocation(thread, Task.of(txn.f(), txn.json())), new StoreGenerator(options, sizes, after));
     }
@@ -171,13 +172,16 @@ final class StoreGenerator implements Generator {
         long sent = state.sent();
         return switch (role(client)) {
             // Read again only after the revision has advanced, to avoid adding load to an overloaded cluster.
-            case ASKS -> sent + PAUSE <= time && known.askedFor[client % nodes] < known.position;
-            case CHANGES_LEASES, WATCHES, LOOKS_AHEAD -> sent + PAUSE <= time;
-            case KEEPS_LEASES -> sent + Math.min(PAUSE, SHORTEST_LEASE.toNanos() / 3 / herd()) <= time;
+            case READER ->
+                sent + POLL_INTERVAL_NANOS <= time && known.lastReadRevision[client % nodes] < known.revision;
+            case LEASE_CHURNER, FILTERED_WATCHER, FUTURE_WATCHER -> sent + POLL_INTERVAL_NANOS <= time;
+            case LEASE_KEEPER -> sent + Math.min(POLL_INTERVAL_NANOS, MIN_TTL.toNanos() / 3 / pool()) <= time;
             // Locks are not released after the time limit, so waiting for one then would look like an outage.
-            case LOCKS ->
-                time + PATIENCE < options.timeLimit().toNanos() || state.held() != null || state.granted() == TO_REVOKE;
-            case LOOKS_BACK -> sent + 3 * PAUSE <= time;
+            case LOCKER ->
+                time + HANDOFF_NANOS < options.timeLimit().toNanos()
+                        || state.held() != null
+                        || state.granted() == TO_REVOKE;
+            case PAST_WATCHER -> sent + 3 * POLL_INTERVAL_NANOS <= time;
             default -> true;
         };
     }
@@ -185,11 +189,11 @@ final class StoreGenerator implements Generator {
     /**
      * Returns whether the client should move to a spare thread. Watches never move, because the thread owns the stream.
      */
-    private boolean impatient(int client, long time) {
+    private boolean shouldHandOff(int client, long time) {
         ClientState state = known.clients[client];
-        return state.asked() != null
-                && !(state.asked() instanceof Changes)
-                && (role(client) == Role.ASKS ? due(client, time) : state.sent() + PATIENCE <= time);
+        return state.inFlight() != null
+                && !(state.inFlight() instanceof Changes)
+                && (role(client) == Role.READER ? due(client, time) : state.sent() + HANDOFF_NANOS <= time);
     }
 
     /** Returns a free thread of the node that no client uses, or -1. */
@@ -208,24 +212,24 @@ final class StoreGenerator implements Generator {
         int node = client % nodes;
         StoreRequest request =
                 switch (role(client)) {
-                    case FOLLOWS -> new Changes(after.from[node], false);
-                    case WATCHES -> watch(after, client, random);
-                    case LOOKS_AHEAD -> lookAhead(after, node, random);
-                    case LOOKS_BACK -> lookBack(after, context.time(), random);
-                    case CHANGES_LEASES -> changeLease(after, client, context.time(), random);
-                    case KEEPS_LEASES -> keepLeases(after, client);
-                    case LOCKS -> lockWork(after, client, context.time(), random);
-                    case ASKS -> ask(after, node);
-                    case USES -> use(after, node, random);
+                    case FULL_WATCHER -> new Changes(after.from[node], false);
+                    case FILTERED_WATCHER -> watch(after, client, random);
+                    case FUTURE_WATCHER -> lookAhead(after, node, random);
+                    case PAST_WATCHER -> lookBack(after, context.time(), random);
+                    case LEASE_CHURNER -> changeLease(after, client, context.time(), random);
+                    case LEASE_KEEPER -> keepLeases(after, client);
+                    case LOCKER -> lockRequest(after, client, context.time(), random);
+                    case READER -> probeRead(after, node);
+                    case READER_WRITER -> readOrWrite(after, node, random);
                 };
-        after.clients[client] = after.clients[client].asking(request, context.time());
+        after.clients[client] = after.clients[client].withRequest(request, context.time());
         return new Emit(
                 context.invocation(after.clients[client].thread(), Task.of(request.f(), request.json())),
                 new StoreGenerator(options, sizes, after));
     }
 
-    private static Get ask(KnownState after, int node) {
-        after.askedFor[node] = after.position;
+    private static Get probeRead(KnownState after, int node) {
+        after.lastReadRevision[node] = after.revision;
         return new Get(KnownState.key(0));
     }
 
@@ -238,26 +242,26 @@ final class StoreGenerator implements Generator {
                 ? next
                 : new Changes(
                         Math.max(1 + after.compacted, after.from[client % nodes] - 1 - random.nextInt(50)),
-                        new Requests(after, random, options, sizes).watched());
+                        new RandomRequests(after, random, options, sizes).watched());
     }
 
     /** Returns the number of leases per keep-alive client. A single client could not keep hundreds alive. */
-    private int herd() {
+    private int pool() {
         return Math.max(1, sizes.leases() / nodes / (known.clients.length >= 14 * nodes ? 4 : 1));
     }
 
     private StoreRequest keepLeases(KnownState after, int client) {
-        Herd herd = after.herds[client];
+        LeasePool pool = after.leasePools[client];
         int node = client % nodes;
-        if (herd.fresh() != 0) {
-            return new Put("held" + node + "." + herd.fresh(), "v" + after.values++, herd.fresh(), false);
+        if (pool.fresh() != 0) {
+            return new Put("held" + node + "." + pool.fresh(), "v" + after.values++, pool.fresh(), false);
         }
-        int kept = herd.leases().length;
+        int keptLeases = pool.leases().length;
         // Short TTLs expire on the clock of an isolated leader. Long TTLs outlast an election.
-        long[] seconds = {sizes.leaseSeconds(), sizes.leaseSeconds() + 4, SHORTEST_LEASE.toSeconds()};
-        return kept < herd()
-                ? new Grant(seconds[(client / nodes + kept) % seconds.length])
-                : new Renew(herd.leases()[herd.next()]);
+        long[] seconds = {sizes.leaseSeconds(), sizes.leaseSeconds() + 4, MIN_TTL.toSeconds()};
+        return keptLeases < pool()
+                ? new Grant(seconds[(client / nodes + keptLeases) % seconds.length])
+                : new KeepAlive(pool.leases()[pool.next()]);
     }
 
     /**
@@ -265,36 +269,38 @@ final class StoreGenerator implements Generator {
      *
      * @param granted the lease ID in the response, or 0
      */
-    private static Herd kept(Herd herd, StoreRequest asked, Operation.Type end, long granted) {
-        if (asked instanceof Grant) {
-            return granted == 0 ? herd : herd.granted(granted);
+    private static LeasePool keptLeases(LeasePool pool, StoreRequest request, Operation.Type outcome, long granted) {
+        if (request instanceof Grant) {
+            return granted == 0 ? pool : pool.granted(granted);
         }
-        if (asked instanceof Put) {
-            return end == Operation.Type.FAIL ? herd.granted(0) : herd.joined();
+        if (request instanceof Put) {
+            return outcome == Operation.Type.FAIL ? pool.granted(0) : pool.joined();
         }
-        return end == Operation.Type.FAIL ? herd.lost() : herd.renewed();
+        return outcome == Operation.Type.FAIL ? pool.lost() : pool.renewed();
     }
 
     /** Rewatches past events, either recent ones or all since the last compaction. Occasionally compacts instead. */
     private StoreRequest lookBack(KnownState after, long time, RandomGenerator random) {
-        if (options.extras().contains(Extra.COMPACTION) && time / COMPACTING % 2 == 0 && random.nextInt(6) == 0) {
-            return new Requests(after, random, options, sizes).compact();
+        if (options.extras().contains(Feature.COMPACTION)
+                && time / COMPACTION_PERIOD_NANOS % 2 == 0
+                && random.nextInt(6) == 0) {
+            return new RandomRequests(after, random, options, sizes).compact();
         }
         boolean all = after.compacted > 0 && random.nextBoolean();
         return new Changes(
-                all ? after.compacted : Math.max(1 + after.compacted, after.told() - random.nextInt(300)), true);
+                all ? after.compacted : Math.max(1 + after.compacted, after.delivered() - random.nextInt(300)), true);
     }
 
     /** Watches from a future revision, and picks a new one once the store has reached it. */
     private static Changes lookAhead(KnownState after, int node, RandomGenerator random) {
-        if (after.ahead[node] <= after.position) {
-            after.ahead[node] = after.position + 1 + random.nextInt(2_000);
+        if (after.ahead[node] <= after.revision) {
+            after.ahead[node] = after.revision + 1 + random.nextInt(2_000);
         }
         return new Changes(after.ahead[node], false);
     }
 
-    private StoreRequest use(KnownState after, int node, RandomGenerator random) {
-        Requests requests = new Requests(after, random, options, sizes);
+    private StoreRequest readOrWrite(KnownState after, int node, RandomGenerator random) {
+        RandomRequests requests = new RandomRequests(after, random, options, sizes);
         int unread = after.unread[node];
         // Sometimes write despite pending reads. Otherwise the fastest node would do all the writes.
         if (unread == 0 || random.nextInt(5) == 0) {
@@ -313,10 +319,10 @@ final class StoreGenerator implements Generator {
         if (style == 1 && state.sent() < state.granted()) {
             return AbandonedLeases.mark(state.lease(), "v" + after.values++);
         }
-        if (state.lease() == 0 || (style == 1 && age > LEASE_LIFE / 5)) {
+        if (state.lease() == 0 || (style == 1 && age > LEASE_LIFETIME_NANOS / 5)) {
             return new Grant(random.nextBoolean() ? 2 : 8); // leave the previous lease to expire
         }
-        if (style != 1 && age > (style == 0 ? LEASE_LIFE : LEASE_LIFE / 10)) {
+        if (style != 1 && age > (style == 0 ? LEASE_LIFETIME_NANOS : LEASE_LIFETIME_NANOS / 10)) {
             return new Revoke(state.lease());
         }
         return useLease(after, state.lease(), random);
@@ -325,19 +331,21 @@ final class StoreGenerator implements Generator {
     /** Sends a keep-alive or attaches keys. All leases use the same keys, so keys move between leases. */
     private static StoreRequest useLease(KnownState after, long lease, RandomGenerator random) {
         if (random.nextInt(3) > 0) {
-            return new Renew(lease);
+            return new KeepAlive(lease);
         }
         int first = random.nextInt(8);
         List<StoreRequest> puts = new ArrayList<>();
-        for (int key = first + (random.nextInt(8) == 0 ? Sizes.upTo(100, random) : 1); key > first; key--) {
+        for (int key = first + (random.nextInt(8) == 0 ? ScaleParameters.logUniform(100, random) : 1);
+                key > first;
+                key--) {
             puts.add(new Put("lease" + key, "v" + after.values++, lease, false));
         }
         return puts.size() == 1 ? puts.get(0) : new Txn(List.of(), puts);
     }
 
-    private static StoreRequest lockWork(KnownState after, int client, long time, RandomGenerator random) {
+    private static StoreRequest lockRequest(KnownState after, int client, long time, RandomGenerator random) {
         ClientState state = after.clients[client];
-        Acquired held = state.held();
+        AcquireResponse held = state.held();
         if (state.lease() == 0) {
             return new Grant(10);
         }
@@ -345,7 +353,7 @@ final class StoreGenerator implements Generator {
             boolean election = held.key().startsWith(ELECTION);
             return new Release(election, election ? ELECTION : LOCK, held.key(), held.created(), state.lease());
         }
-        if (time - state.granted() > LEASE_LIFE) {
+        if (time - state.granted() > LEASE_LIFETIME_NANOS) {
             return new Revoke(state.lease());
         }
         boolean election = random.nextInt(4) == 0;
@@ -358,43 +366,43 @@ final class StoreGenerator implements Generator {
             return this;
         }
         int client = known.clientOn(context.threadOf(event.process()));
-        StoreRequest asked = client < 0 ? null : known.clients[client].asked();
-        if (asked == null) {
+        StoreRequest request = client < 0 ? null : known.clients[client].inFlight();
+        if (request == null) {
             return this; // only the checker uses late responses
         }
         KnownState after = known.copy();
         if (event.type() == Operation.Type.OK) {
-            answered(after, client, asked, StoreAnswer.of(asked, event.value()), context.time());
+            onSuccess(after, client, request, StoreResponse.of(request, event.value()), context.time());
         } else {
-            unanswered(after, client, asked, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
-            if (role(client) == Role.FOLLOWS && Outcome.failedWith(StoreException.Kind.COMPACTED, event)) {
+            onFailure(after, client, request, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
+            if (role(client) == Role.FULL_WATCHER && Outcome.failedWith(StoreException.Kind.COMPACTED, event)) {
                 // Skip the compacted events, which another node has already delivered.
-                after.from[client % nodes] = after.told() + 1;
+                after.from[client % nodes] = after.delivered() + 1;
             }
         }
         return new StoreGenerator(options, sizes, after);
     }
 
-    private void answered(KnownState after, int client, StoreRequest asked, StoreAnswer answer, long time) {
-        after.learn(answer);
+    private void onSuccess(KnownState after, int client, StoreRequest request, StoreResponse response, long time) {
+        after.learn(response);
         ClientState state = after.clients[client];
-        after.clients[client] = state.answered();
-        if (role(client) == Role.FOLLOWS) {
-            after.from[client % nodes] = Math.max(after.from[client % nodes], answer.position() + 1);
-        } else if (asked instanceof Changes changes && changes.watched() != null) {
-            after.clients[client] = state.watching(new Changes(answer.position() + 1, changes.watched()));
-        } else if (answer instanceof Leased leased && asked instanceof Grant) {
+        after.clients[client] = state.completed();
+        if (role(client) == Role.FULL_WATCHER) {
+            after.from[client % nodes] = Math.max(after.from[client % nodes], response.revision() + 1);
+        } else if (request instanceof Changes changes && changes.watched() != null) {
+            after.clients[client] = state.watching(new Changes(response.revision() + 1, changes.watched()));
+        } else if (response instanceof LeaseResponse leased && request instanceof Grant) {
             after.clients[client] = state.withLease(leased.lease(), time);
-        } else if (answer instanceof Acquired acquired) {
+        } else if (response instanceof AcquireResponse acquired) {
             after.clients[client] = state.holding(acquired);
-        } else if (asked instanceof Release) {
+        } else if (request instanceof Release) {
             after.clients[client] = state.holding(null);
-        } else if (asked instanceof Revoke) {
+        } else if (request instanceof Revoke) {
             after.clients[client] = state.withLease(0, time);
-        } else if (asked instanceof Compact compact) {
+        } else if (request instanceof Compact compact) {
             after.compacted = Math.max(after.compacted, compact.at());
         }
-        ended(after, client, asked, Operation.Type.OK);
+        onCompletion(after, client, request, Operation.Type.OK);
     }
 
     /**
@@ -402,41 +410,43 @@ final class StoreGenerator implements Generator {
      * it, which would block the others until its lease expires. The lease is therefore revoked, with retries until it
      * is gone.
      */
-    private void unanswered(KnownState after, int client, StoreRequest asked, Operation.Type end, boolean notFound) {
-        boolean gone = notFound || (asked instanceof Renew && end == Operation.Type.FAIL);
-        boolean inDoubt = asked instanceof Acquire || asked instanceof Release || asked instanceof Revoke;
+    private void onFailure(
+            KnownState after, int client, StoreRequest request, Operation.Type outcome, boolean notFound) {
+        boolean gone = notFound || (request instanceof KeepAlive && outcome == Operation.Type.FAIL);
+        boolean inDoubt = request instanceof Acquire || request instanceof Release || request instanceof Revoke;
         ClientState state = after.clients[client];
         after.clients[client] =
-                gone ? state.withLease(0, 0) : inDoubt ? state.withLease(state.lease(), TO_REVOKE) : state.answered();
-        ended(after, client, asked, end);
+                gone ? state.withLease(0, 0) : inDoubt ? state.withLease(state.lease(), TO_REVOKE) : state.completed();
+        onCompletion(after, client, request, outcome);
     }
 
-    private void ended(KnownState after, int client, StoreRequest asked, Operation.Type end) {
-        if (role(client) == Role.KEEPS_LEASES) {
-            after.herds[client] = kept(after.herds[client], asked, end, after.clients[client].lease());
+    private void onCompletion(KnownState after, int client, StoreRequest request, Operation.Type outcome) {
+        if (role(client) == Role.LEASE_KEEPER) {
+            after.leasePools[client] =
+                    keptLeases(after.leasePools[client], request, outcome, after.clients[client].lease());
         }
-        wasWritten(after, client % nodes, asked);
+        scheduleReads(after, client % nodes, request);
     }
 
     /**
      * Schedules reads of the request's keys on the other nodes, whatever its outcome. Uses the same node if no other
      * has a reader.
      */
-    private void wasWritten(KnownState after, int node, StoreRequest request) {
-        int written = written(request);
+    private void scheduleReads(KnownState after, int node, StoreRequest request) {
+        int writtenKeys = writtenKeys(request);
         for (int other = 0; other < nodes; other++) {
-            if (other != node || alone()) {
-                after.unread[other] |= written;
+            if (other != node || readersShareOneNode()) {
+                after.unread[other] |= writtenKeys;
             }
         }
     }
 
     /** Returns whether all clients that read keys are connected to the same node. */
-    private boolean alone() {
+    private boolean readersShareOneNode() {
         return nodes == 1 || known.clients.length == 2;
     }
 
-    private static int written(StoreRequest request) {
+    private static int writtenKeys(StoreRequest request) {
         if (request instanceof Put put) {
             return bit(put.key());
         }
@@ -444,7 +454,7 @@ final class StoreGenerator implements Generator {
             return bit(delete.keys().first());
         }
         return request instanceof Txn txn && !txn.then().isEmpty()
-                ? written(txn.then().get(0))
+                ? writtenKeys(txn.then().get(0))
                 : 0;
     }
 

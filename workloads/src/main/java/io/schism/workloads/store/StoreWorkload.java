@@ -7,7 +7,7 @@ import io.schism.checkers.replay.Replay;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
-import io.schism.workloads.client.PositionedStore;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
@@ -42,56 +42,56 @@ public final class StoreWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
-        return List.of(PositionedStore.class);
+    public List<Class<?>> requiredCapabilities() {
+        return List.of(RevisionedStore.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new StoreClient(session.need(PositionedStore.class));
+        return new StoreClient(session.require(RevisionedStore.class));
     }
 
     /** Runs without a rate limit, because more contention exposes bugs sooner. */
     @Override
-    public double usualRate() {
+    public double defaultRate() {
         return 0;
     }
 
     @Override
-    public int usualProcesses() {
+    public int defaultProcessesPerNode() {
         return 32;
     }
 
     /** Outlasts a targeted fault, so that responses which arrive only after healing are recorded. */
     @Override
-    public Duration usualCallTimeout() {
+    public Duration defaultCallTimeout() {
         return Duration.ofSeconds(4);
     }
 
     @Override
-    public boolean seeksOldAnswers() {
+    public boolean probesForStaleReads() {
         return true;
     }
 
     @Override
-    public boolean usuallyAimed() {
+    public boolean defaultsToTargetedFaults() {
         return true;
     }
 
     @Override
     public Generator generator(WorkloadOptions options) {
-        return new StoreGenerator(options, Sizes.of(options.seed()));
+        return new StoreGenerator(options, ScaleParameters.of(options.seed()));
     }
 
     @Override
-    public Map<String, Object> drawn(WorkloadOptions options) {
-        return Sizes.of(options.seed()).json();
+    public Map<String, Object> seededParameters(WorkloadOptions options) {
+        return ScaleParameters.of(options.seed()).json();
     }
 
     /** Waits for abandoned leases to expire, then collects the full event log and the final state from every node. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.phases(AbandonedLeases.awaited(main), new Conclusion(options.nodes(), main));
+        return Generators.phases(AbandonedLeases.awaitExpiry(main), new FinalWatchGenerator(options.nodes(), main));
     }
 
     @Override

@@ -25,23 +25,23 @@ record GuardedAppendClient(Transactions transactions) implements Client {
     @Override
     public Outcome invoke(Operation invocation) {
         List<MicroOperation> operations = MicroOperation.of(invocation);
-        Map<String, Optional<Versioned>> read = StoreException.harmless(() -> read(operations));
+        Map<String, Optional<Versioned>> read = StoreException.beforeWrite(() -> read(operations));
         Map<String, String> changed = new LinkedHashMap<>();
-        List<MicroOperation> done = new ArrayList<>();
+        List<MicroOperation> results = new ArrayList<>();
         for (MicroOperation operation : operations) {
             String key = operation.storeKey();
-            Optional<Versioned> now = changed.containsKey(key)
+            Optional<Versioned> current = changed.containsKey(key)
                     ? Optional.of(new Versioned(changed.get(key), 0, 0))
                     : read.getOrDefault(key, Optional.empty());
-            if (operation.reads()) {
-                done.add(operation.read(Numbers.list(now)));
+            if (operation.isRead()) {
+                results.add(operation.read(Numbers.list(current)));
                 continue;
             }
-            changed.put(key, Numbers.extended(now, String.valueOf(operation.value())));
-            done.add(operation);
+            changed.put(key, Numbers.extended(current, String.valueOf(operation.value())));
+            results.add(operation);
         }
         if (changed.isEmpty() || write(read, changed)) {
-            return Outcome.ok(MicroOperation.written(done));
+            return Outcome.ok(MicroOperation.toHistoryValue(results));
         }
         return Outcome.fail("concurrent update");
     }
@@ -67,6 +67,6 @@ record GuardedAppendClient(Transactions transactions) implements Client {
 
     @Override
     public boolean readOnly(Operation invocation) {
-        return MicroOperation.onlyReads(invocation);
+        return MicroOperation.isReadOnly(invocation);
     }
 }

@@ -41,14 +41,14 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
     }
 
     /** Returns whether the operation is a read-only transaction. */
-    static boolean onlyReads(Operation operation) {
+    static boolean isReadOnly(Operation operation) {
         return operation.value() instanceof List<?> steps
                 && steps.stream()
                         .allMatch(
                                 step -> step instanceof List<?> parts && !parts.isEmpty() && READ.equals(parts.get(0)));
     }
 
-    boolean reads() {
+    boolean isRead() {
         return f.equals(READ);
     }
 
@@ -58,17 +58,17 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
     }
 
     /** Returns a copy with the value that was read. */
-    MicroOperation read(@Nullable Object found) {
-        return new MicroOperation(f, key, found);
+    MicroOperation read(@Nullable Object readValue) {
+        return new MicroOperation(f, key, readValue);
     }
 
     /** Returns the form that is recorded in the history. */
-    List<@Nullable Object> written() {
+    List<@Nullable Object> toHistoryValue() {
         return Arrays.asList(f, key, value);
     }
 
     /** Converts micro-operations to the form that is recorded in the history. */
-    static List<?> written(List<MicroOperation> operations) {
-        return operations.stream().map(MicroOperation::written).toList();
+    static List<?> toHistoryValue(List<MicroOperation> operations) {
+        return operations.stream().map(MicroOperation::toHistoryValue).toList();
     }
 }

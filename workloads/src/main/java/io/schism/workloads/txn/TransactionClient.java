@@ -1,12 +1,12 @@
 package io.schism.workloads.txn;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Outcome;
@@ -20,22 +20,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs each transaction as a single unguarded request.
  *
- * @param reading converts a read result to the value recorded in the history
+ * @param decoder converts a read result to the value recorded in the history
  */
-record TransactionClient(Transactions transactions, Function<Optional<Versioned>, @Nullable Object> reading)
+record TransactionClient(Transactions transactions, Function<Optional<Versioned>, @Nullable Object> decoder)
         implements Client {
     @Override
     public Outcome invoke(Operation invocation) {
         List<MicroOperation> operations = MicroOperation.of(invocation);
         List<StoreRequest> steps =
                 operations.stream().map(TransactionClient::step).toList();
-        List<StoreAnswer> answers = transactions.run(new Txn(List.of(), steps)).answers();
-        List<MicroOperation> done = new ArrayList<>();
+        List<StoreResponse> responses =
+                transactions.run(new Txn(List.of(), steps)).responses();
+        List<MicroOperation> results = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
             MicroOperation operation = operations.get(i);
-            done.add(operation.reads() ? operation.read(reading.apply(Versioned.read(answers.get(i)))) : operation);
+            results.add(
+                    operation.isRead() ? operation.read(decoder.apply(Versioned.read(responses.get(i)))) : operation);
         }
-        return Outcome.ok(MicroOperation.written(done));
+        return Outcome.ok(MicroOperation.toHistoryValue(results));
     }
 
     private static StoreRequest step(MicroOperation operation) {
@@ -49,6 +51,6 @@ record TransactionClient(Transactions transactions, Function<Optional<Versioned>
 
     @Override
     public boolean readOnly(Operation invocation) {
-        return MicroOperation.onlyReads(invocation);
+        return MicroOperation.isReadOnly(invocation);
     }
 }

@@ -26,8 +26,8 @@ import java.util.random.RandomGenerator;
 /** Runs multi-key transactions and checks that they are strictly serializable. */
 public final class TransactionWorkload implements SessionWorkload {
 
-    private static final FinalReads FINAL_READS = new FinalReads(MicroOperation::keys, MicroOperation::onlyReads);
-    private static final String FINALLY = "The final phase reads every key from every node";
+    private static final FinalReads FINAL_READS = new FinalReads(MicroOperation::keys, MicroOperation::isReadOnly);
+    private static final String FINAL_PHASE_DETAILS = "The final phase reads every key from every node";
     private static final String UNSENT = "deletes, historical reads, leases, watches";
 
     private final boolean appends;
@@ -58,7 +58,7 @@ public final class TransactionWorkload implements SessionWorkload {
                         "append to and read several lists in one transaction",
                         "strict serializability",
                         "A read returns all earlier appends, from which the checker infers the order of writes. "
-                                + FINALLY,
+                                + FINAL_PHASE_DETAILS,
                         "nearly every isolation anomaly: lost appends and updates, dirty and aborted reads, write"
                                 + " skew, stale reads and cycles of any kind, each reported with the transactions involved",
                         "phantoms, because there are no predicate reads",
@@ -66,24 +66,24 @@ public final class TransactionWorkload implements SessionWorkload {
                 : new Description(
                         "write and read several registers in one transaction",
                         "strict serializability",
-                        "Writes are blind: plain puts without a read. " + FINALLY,
+                        "Writes are blind: plain puts without a read. " + FINAL_PHASE_DETAILS,
                         "lost writes, dirty, aborted and stale reads, and cycles among transactions",
                         "anomalies that depend on the order of two writes with no read between them; `append` finds more",
                         UNSENT);
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
-        Transactions transactions = session.need(Transactions.class);
+        Transactions transactions = session.require(Transactions.class);
         if (!appends) {
             return new TransactionClient(transactions, Numbers::orNull);
         }
-        return transactions.appends()
+        return transactions.supportsAppend()
                 ? new TransactionClient(transactions, Numbers::list)
                 : new GuardedAppendClient(transactions);
     }
@@ -108,20 +108,20 @@ public final class TransactionWorkload implements SessionWorkload {
         long next = before.next();
         List<List<?>> operations = new ArrayList<>();
         Set<Long> written = new HashSet<>();
-        for (int left = 1 + random.nextInt(shape.longest()); left > 0; left--) {
-            int at = Math.min(keys.size() - 1, Long.numberOfTrailingZeros(random.nextLong()));
-            Key key = keys.get(at);
+        for (int remaining = 1 + random.nextInt(shape.longest()); remaining > 0; remaining--) {
+            int index = Math.min(keys.size() - 1, Long.numberOfTrailingZeros(random.nextLong()));
+            Key key = keys.get(index);
             // etcd rejects transactions that put the same key twice.
             boolean reads = random.nextBoolean() || (!appends && written.contains(key.number()));
             if (reads) {
-                operations.add(new MicroOperation(MicroOperation.READ, key.number(), null).written());
+                operations.add(new MicroOperation(MicroOperation.READ, key.number(), null).toHistoryValue());
                 continue;
             }
             long value = key.writes() + 1;
             String write = appends ? MicroOperation.APPEND : MicroOperation.WRITE;
-            operations.add(new MicroOperation(write, key.number(), value).written());
+            operations.add(new MicroOperation(write, key.number(), value).toHistoryValue());
             written.add(key.number());
-            keys.set(at, value < shape.writesPerKey() ? new Key(key.number(), value) : new Key(next++, 0));
+            keys.set(index, value < shape.writesPerKey() ? new Key(key.number(), value) : new Key(next++, 0));
         }
         return Task.of("txn", List.copyOf(operations)).then(new Keys(List.copyOf(keys), next));
     }
@@ -142,13 +142,13 @@ public final class TransactionWorkload implements SessionWorkload {
                 keys -> Task.of(
                         "txn",
                         keys.stream()
-                                .map(key -> new MicroOperation(MicroOperation.READ, key, null).written())
+                                .map(key -> new MicroOperation(MicroOperation.READ, key, null).toHistoryValue())
                                 .toList()));
     }
 
     @Override
     public Set<CheckerOptions.Name> checkerOptions() {
-        return appends ? CheckerOptions.Name.OF_LISTS : CheckerOptions.Name.OF_REGISTERS;
+        return appends ? CheckerOptions.Name.LIST_APPEND_OPTIONS : CheckerOptions.Name.RW_REGISTER_OPTIONS;
     }
 
     /**

@@ -6,10 +6,10 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Written;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
@@ -57,13 +57,13 @@ public final class VersionedWorkload implements DerivedWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new VersionedClient(session.need(Transactions.class));
+        return new VersionedClient(session.require(Transactions.class));
     }
 
     @Override
@@ -97,11 +97,11 @@ public final class VersionedWorkload implements DerivedWorkload {
                 }
                 case CAS -> {
                     List<?> values = (List<?>) Objects.requireNonNull(argument(invocation), "values of a cas");
-                    Decided result = store.run(
+                    TxnResult result = store.run(
                             put(key, values.get(1)).onlyIf(Comparison.valueIs(key, String.valueOf(values.get(0)))));
                     yield result.succeeded() ? ok(version(result), values) : Outcome.fail("value did not match");
                 }
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 
@@ -114,8 +114,8 @@ public final class VersionedWorkload implements DerivedWorkload {
         }
 
         /** Returns the version that the put created, which is the version of prev_kv plus one. */
-        private static long version(Decided put) {
-            Entry before = ((Written) put.answers().get(0)).previous();
+        private static long version(TxnResult put) {
+            Entry before = ((PutResult) put.responses().get(0)).previous();
             return before == null ? 1 : before.version() + 1;
         }
 

@@ -5,14 +5,14 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.watch.Watch;
+import io.schism.workloads.ConditionalChecker;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.WhereRecorded;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -39,7 +39,7 @@ public final class WatchWorkload implements SessionWorkload {
 
     static final String PREFIX = "watched";
     private static final int KEYS = 5;
-    private static final int FINAL_TRIES = 8;
+    private static final int FINAL_ATTEMPTS = 8;
 
     @Override
     public String name() {
@@ -59,13 +59,13 @@ public final class WatchWorkload implements SessionWorkload {
     }
 
     @Override
-    public List<Class<?>> needs() {
+    public List<Class<?>> requiredCapabilities() {
         return List.of(Transactions.class, Watches.class);
     }
 
     @Override
     public Client client(Session session) {
-        return new WatchClient(session.need(Transactions.class), session.need(Watches.class));
+        return new WatchClient(session.require(Transactions.class), session.require(Watches.class));
     }
 
     /**
@@ -93,8 +93,9 @@ public final class WatchWorkload implements SessionWorkload {
     /** Makes every thread watch until it has caught up with the store's current revision. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.eachThread(
-                Generators.until(CatchingUp::there, Generators.limit(FINAL_TRIES, Generators.always(watch(true)))));
+        return Generators.eachThread(Generators.until(
+                WatchConvergenceChecker::hasCaughtUp,
+                Generators.limit(FINAL_ATTEMPTS, Generators.always(watch(true)))));
     }
 
     private static Task watch(boolean last) {
@@ -103,7 +104,8 @@ public final class WatchWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Watch(), new WhereRecorded(CatchingUp::recorded, new CatchingUp()));
+        return List.of(
+                new Watch(), new ConditionalChecker(WatchConvergenceChecker::recorded, new WatchConvergenceChecker()));
     }
 
     /** Writes keys or watches them. */
@@ -118,7 +120,7 @@ public final class WatchWorkload implements SessionWorkload {
 
         /** Returns the store's current revision, using a linearizable read. */
         private long revision() {
-            return transactions.run(Txn.of(new Get(PREFIX))).position();
+            return transactions.run(Txn.of(new Get(PREFIX))).revision();
         }
 
         @Override
@@ -128,19 +130,19 @@ public final class WatchWorkload implements SessionWorkload {
             return switch (invocation.f()) {
                 case PUT -> {
                     String written = String.valueOf(value.get("value"));
-                    Decided result = transactions.run(Txn.of(new Put(key, written)));
+                    TxnResult result = transactions.run(Txn.of(new Put(key, written)));
                     yield Outcome.ok(
-                            new TreeMap<>(Map.of("key", key, "value", written, "revision", result.position())));
+                            new TreeMap<>(Map.of("key", key, "value", written, "revision", result.revision())));
                 }
                 case DELETE -> {
-                    Decided result = transactions.run(Txn.of(new Delete(key)).onlyIf(Comparison.present(key)));
+                    TxnResult result = transactions.run(Txn.of(new Delete(key)).onlyIf(Comparison.present(key)));
                     yield Outcome.ok(
                             result.succeeded()
-                                    ? new TreeMap<>(Map.of("key", key, "revision", result.position()))
+                                    ? new TreeMap<>(Map.of("key", key, "revision", result.revision()))
                                     : Map.of("key", key));
                 }
                 case WATCH -> watcher.follow(value);
-                default -> throw Client.unknown(invocation);
+                default -> throw Client.unknownOperation(invocation);
             };
         }
 

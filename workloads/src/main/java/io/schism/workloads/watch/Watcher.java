@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 /** Keeps one watch running across operations. Not thread-safe, except for {@link #close}. */
 final class Watcher {
     private final LongSupplier revision;
-    private final ResumingWatch following;
+    private final ResumingWatch watch;
 
     /**
      * Creates a watcher that starts on its first operation.
@@ -23,39 +23,39 @@ final class Watcher {
      */
     Watcher(LongSupplier revision, Watches watches) {
         this.revision = revision;
-        this.following = new ResumingWatch(watches, WatchWorkload.PREFIX, true);
+        this.watch = new ResumingWatch(watches, WatchWorkload.PREFIX, true);
     }
 
     /** Watches for the duration of one operation and returns the responses in the form that the checker expects. */
-    Outcome follow(Map<?, ?> asked) {
-        boolean last = Boolean.TRUE.equals(asked.get(WatchWorkload.LAST));
-        long target = last || !following.begun() ? revision.getAsLong() : 0;
-        if (!following.begun()) {
-            following.beginAt(target + 1);
+    Outcome follow(Map<?, ?> request) {
+        boolean mustCatchUp = Boolean.TRUE.equals(request.get(WatchWorkload.LAST));
+        long target = mustCatchUp || !watch.started() ? revision.getAsLong() : 0;
+        if (!watch.started()) {
+            watch.startAt(target + 1);
         }
-        long from = following.next();
+        long from = watch.next();
         List<Object> responses = new ArrayList<>();
-        boolean behind = last;
+        boolean behind = mustCatchUp;
         try {
-            if (last) {
-                behind = !following.catchUp(target, batch -> responses.add(batch.json()));
+            if (mustCatchUp) {
+                behind = !watch.catchUp(target, batch -> responses.add(batch.json()));
             } else {
-                following.follow(batch -> responses.add(batch.json()));
+                watch.follow(batch -> responses.add(batch.json()));
             }
         } catch (StoreException e) {
             if (e.kind() == Kind.COMPACTED) {
                 // The missed events were compacted. The next operation restarts at the current revision.
-                following.forget();
+                watch.reset();
             }
             if (responses.isEmpty()) {
                 throw e;
             }
         }
         if (behind && responses.isEmpty()) {
-            return Outcome.fail("watch reached only revision " + (following.next() - 1) + " of " + target);
+            return Outcome.fail("watch reached only revision " + (watch.next() - 1) + " of " + target);
         }
         Map<Object, Object> value = new TreeMap<>();
-        asked.forEach((name, what) -> value.put(name, what));
+        request.forEach((name, fieldValue) -> value.put(name, fieldValue));
         value.put("from", from);
         value.put("responses", responses);
         if (behind) {
@@ -65,6 +65,6 @@ final class Watcher {
     }
 
     void close() {
-        following.close();
+        watch.close();
     }
 }

@@ -50,7 +50,7 @@ class GeneratorsTest {
                 new Case("mix of one", Generators.mix(Generators.limit(2, A)), "aa"),
                 new Case("mix of none", Generators.mix(), ""),
                 new Case("untilOk", Generators.untilOk(A), "a"),
-                new Case("map", Generators.map(Generators.limit(2, A), GeneratorsTest::shout), "AA"),
+                new Case("map", Generators.map(Generators.limit(2, A), GeneratorsTest::upperCase), "AA"),
                 new Case(
                         "sleep",
                         Generators.sequence(Generators.sleep(Duration.ofSeconds(1)), Generators.limit(1, A)),
@@ -60,7 +60,7 @@ class GeneratorsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void doesWhatItsNameSays(Case each) {
+    void emitsExpectedOperations(Case each) {
         List<Operation> invocations = Simulation.quick(1).invocations(each.generator, 1_000);
         assertThat(letters(invocations)).isEqualTo(each.expected);
     }
@@ -82,7 +82,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void askingAgainChangesNothing() {
+    void nextIsPure() {
         // Given
         Generator generator = Generators.rate(100, Generators.mix(A, B));
         Context context = Context.of(5, 3);
@@ -94,13 +94,13 @@ class GeneratorsTest {
     }
 
     @Test
-    void mixGivesEachItsShare() {
+    void mixWeightsGeneratorsEqually() {
         Map<String, Long> counts = counts(Simulation.perfect(3).invocations(Generators.mix(A, A, B), 9_000));
         assertThat(counts.get("a")).isBetween(5_700L, 6_300L);
     }
 
     @Test
-    void mixGoesOnWithTheOthersWhileOneWaits() {
+    void mixSkipsPendingGenerator() {
         // Given a generator that needs all threads to be free, while one thread stays busy
         Context context = Context.of(2, 1).invoked(0);
         Generator mixed = Generators.mix(Generators.synchronize(A), B);
@@ -121,13 +121,13 @@ class GeneratorsTest {
     }
 
     @Test
-    void staggerKeepsTheRateOfAllThreadsTogether() {
+    void staggerLimitsTotalRateAcrossThreads() {
         List<Operation> invocations = Simulation.perfect(10).invocations(Generators.rate(1_000, A), 5_000);
         assertThat(invocations.get(4_999).time() / 1e9).isBetween(4.8, 5.2);
     }
 
     @Test
-    void staggerDoesNotMakeUpForAFault() {
+    void staggerDoesNotBurstAfterStall() {
         // Given a schedule that is one second behind
         Generator rest = ((Generator.Emit) Generators.rate(1_000, A).next(Context.of(1, 1))).rest();
         Context late = Context.of(1, 1).at(1_000_000_000);
@@ -143,7 +143,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void timeLimitEndsAfterItsTime() {
+    void timeLimitStopsAtDeadline() {
         List<Operation> invocations = Simulation.perfect(1)
                 .invocations(Generators.timeLimit(Duration.ofMillis(100), Generators.delay(Duration.ofMillis(10), A)));
         assertThat(invocations).hasSize(10).allMatch(operation -> operation.time() < 100_000_000);
@@ -166,7 +166,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void eachThreadGoesThroughItsOwnCopy() {
+    void eachThreadRunsItsOwnCopy() {
         Map<Integer, Long> counts =
                 Simulation.perfect(4).invocations(Generators.eachThread(Generators.limit(3, A))).stream()
                         .collect(Collectors.groupingBy(Operation::process, Collectors.counting()));
@@ -174,7 +174,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void eachProcessBeginsAgainAfterACrash() {
+    void eachProcessRestartsAfterCrash() {
         List<Operation> invocations =
                 Simulation.crashing(2).invocations(Generators.eachProcess(Generators.limit(2, A)), 10);
         assertThat(invocations).hasSize(10);
@@ -182,7 +182,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void eachProcessEndsWhenEveryProcessHasDoneItsPart() {
+    void eachProcessEndsWhenAllCopiesAreExhausted() {
         assertThat(Simulation.perfect(3).invocations(Generators.eachProcess(Generators.limit(2, A))))
                 .hasSize(6);
     }
@@ -195,20 +195,20 @@ class GeneratorsTest {
     }
 
     @Test
-    void reserveGoesOnWithOneSideWhenTheOtherHasEnded() {
+    void reserveContinuesWhenOneSideIsExhausted() {
         List<Operation> invocations = Simulation.perfect(4)
                 .invocations(Generators.reserve(1, Generators.limit(3, A), Generators.limit(9, B)));
         assertThat(counts(invocations)).isEqualTo(Map.of("a", 3L, "b", 9L));
     }
 
     @Test
-    void processLimitCountsProcessesThatEnded() {
+    void processLimitCountsCrashedProcesses() {
         List<Operation> invocations = Simulation.crashing(2).invocations(Generators.processLimit(5, A));
         assertThat(invocations).hasSize(5);
     }
 
     @Test
-    void untilOkGoesOnThroughFailures() {
+    void untilOkContinuesAfterFailures() {
         List<Operation> history = Simulation.imperfect(1).run(Generators.untilOk(A), Integer.MAX_VALUE);
         assertThat(history)
                 .extracting(Operation::type)
@@ -250,7 +250,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void perKeyNeedsAMultipleOfItsGroup() {
+    void perKeyRequiresMultipleOfGroupSize() {
         Generator generator = Generators.perKey(3, 7, number -> number, key -> A);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> generator.next(Context.of(7, 1)))
@@ -258,14 +258,14 @@ class GeneratorsTest {
     }
 
     @Test
-    void perKeyRefusesKeysWithoutOperations() {
+    void perKeyRejectsKeysWithoutOperations() {
         Generator generator = Generators.perKey(1, Long.MAX_VALUE, number -> number, key -> Generators.nothing());
         assertThatIllegalStateException().isThrownBy(() -> generator.next(Context.of(1, 1)));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 63, 64, 65, 127, 128, 1_000})
-    void someFreeThreadReachesEveryFreeThreadAndNoOther(int threads) {
+    void randomFreeThreadCoversExactlyTheFreeThreads(int threads) {
         // Given every third thread busy
         Context context = Context.of(threads, 9);
         for (int thread = 0; thread < threads; thread += 3) {
@@ -281,8 +281,8 @@ class GeneratorsTest {
         Set<Integer> seen = new HashSet<>();
         for (int i = 0; i < 40_000; i++) {
             part = part.reseeded();
-            if (part.someFreeThread() >= 0) {
-                seen.add(part.someFreeThread());
+            if (part.randomFreeThread() >= 0) {
+                seen.add(part.randomFreeThread());
             }
         }
         // Then
@@ -319,7 +319,7 @@ class GeneratorsTest {
             case 8 -> Generators.sequence(one, random(random, depth - 1));
             case 9 -> Generators.timeLimit(Duration.ofNanos(1_000), one);
             case 10 -> Generators.processLimit(20, one);
-            default -> Generators.map(one, GeneratorsTest::shout);
+            default -> Generators.map(one, GeneratorsTest::upperCase);
         };
     }
 
@@ -332,7 +332,7 @@ class GeneratorsTest {
                 0L, (next, random) -> next == end ? null : Task.of("n", next).then(next + 1));
     }
 
-    private static Operation shout(Operation operation) {
+    private static Operation upperCase(Operation operation) {
         return new Operation(
                 operation.index(),
                 operation.time(),
@@ -361,7 +361,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void everyTaskIsDoneOnceOnEveryNode() {
+    void runsEveryTaskOnceOnEveryNode() {
         List<Operation> invocations = Simulation.perfect(6).invocations(onEveryNode(10, 1_000));
         assertThat(invocations).hasSize(30);
         assertThat(invocations.stream().map(operation -> operation.value() + " on " + operation.process() % 3))
@@ -373,7 +373,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void doesTooManyTasksOnFewerNodes() {
+    void usesFewerNodesWhenOverOperationLimit() {
         List<Operation> invocations = Simulation.perfect(6).invocations(onEveryNode(10, 29));
         assertThat(invocations).hasSize(20);
         assertThat(invocations.stream().map(operation -> operation.value() + " on " + operation.process() % 3))
@@ -382,16 +382,16 @@ class GeneratorsTest {
     }
 
     @Test
-    void requestThatFailsOnANodeIsTriedThereAgainUntilItIsOkOrGivenUp() {
+    void retriesOnSameNodeUntilOkOrOutOfAttempts() {
         assertThat(Simulation.crashing(6).invocations(onEveryNode(10, 1_000))).hasSize(30 * 4);
         List<Operation> history = Simulation.imperfect(6).run(onEveryNode(10, 1_000), Integer.MAX_VALUE);
-        Map<String, List<Operation.Type>> ends = history.stream()
+        Map<String, List<Operation.Type>> completions = history.stream()
                 .filter(operation -> operation.type() != Operation.Type.INVOKE)
                 .collect(Collectors.groupingBy(
                         operation -> operation.value() + " on " + operation.process() % 3,
                         Collectors.mapping(Operation::type, Collectors.toList())));
-        assertThat(ends).hasSize(30);
-        assertThat(ends.values()).allSatisfy(types -> {
+        assertThat(completions).hasSize(30);
+        assertThat(completions.values()).allSatisfy(types -> {
             assertThat(types.subList(0, types.size() - 1)).doesNotContain(Operation.Type.OK);
             assertThat(types.get(types.size() - 1) == Operation.Type.OK || types.size() == 4)
                     .isTrue();
@@ -399,18 +399,18 @@ class GeneratorsTest {
     }
 
     @Test
-    void nodesWithoutThreadsAreLeftOut() {
+    void skipsNodesWithoutThreads() {
         assertThat(Simulation.perfect(2).invocations(onEveryNode(10, 1_000))).hasSize(20);
     }
 
     /** Runs tasks 0, 1, … on three nodes, with up to four attempts each. */
-    private static Generator onEveryNode(int requests, int most) {
+    private static Generator onEveryNode(int requests, int maxOperations) {
         return Generators.onEveryNode(
                 LongStream.range(0, requests)
                         .mapToObj(number -> Task.of("read", number))
                         .toList(),
                 3,
-                most,
+                maxOperations,
                 4,
                 Duration.ofMillis(5));
     }

@@ -11,7 +11,7 @@ import java.util.PriorityQueue;
 /** Runs a generator with simulated clients, threads and time, and returns the history. Deterministic per seed. */
 public final class Simulation {
     /** A generator that is still pending at this simulated time, in nanoseconds, is considered stuck. */
-    private static final long PATIENCE = 1_000_000_000_000L;
+    private static final long TIMEOUT_NANOS = 1_000_000_000_000L;
 
     private final int concurrency;
     private final long seed;
@@ -51,8 +51,8 @@ public final class Simulation {
     }
 
     /** Returns up to {@code most} invocations in order. */
-    public List<Operation> invocations(Generator generator, int most) {
-        return run(generator, most).stream()
+    public List<Operation> invocations(Generator generator, int maxInvocations) {
+        return run(generator, maxInvocations).stream()
                 .filter(operation -> operation.type() == Operation.Type.INVOKE)
                 .toList();
     }
@@ -63,25 +63,25 @@ public final class Simulation {
     }
 
     /** Returns the history up to the generator's exhaustion or {@code most} invocations. */
-    public List<Operation> run(Generator generator, int most) {
+    public List<Operation> run(Generator generator, int maxInvocations) {
         Context context = Context.of(concurrency, seed);
         List<Operation> history = new ArrayList<>();
         PriorityQueue<Operation> open = new PriorityQueue<>(Comparator.comparingLong(Operation::time));
         Map<Integer, Integer> counts = new HashMap<>();
         int invoked = 0;
-        Generator now = generator;
-        while (invoked < most) {
-            Generator.Next step = now.next(context);
+        Generator current = generator;
+        while (invoked < maxInvocations) {
+            Generator.Next step = current.next(context);
             Operation planned = step instanceof Generator.Emit emit ? emit.operation() : null;
             Operation first = open.peek();
             if (first != null && (planned == null || first.time() <= planned.time())) {
                 open.remove();
-                now = step instanceof Generator.Pending pending ? pending.rest() : now;
+                current = step instanceof Generator.Pending pending ? pending.rest() : current;
                 int thread = context.threadOf(first.process());
                 context = context.at(Math.max(context.time(), first.time()))
                         .completed(thread, first.type() == Operation.Type.INFO);
                 history.add(first);
-                now = now.update(context, first);
+                current = current.update(context, first);
                 continue;
             }
             if (step instanceof Generator.Emit emit) {
@@ -93,17 +93,17 @@ public final class Simulation {
                 context = context.at(Math.max(context.time(), operation.time())).invoked(thread);
                 history.add(operation);
                 invoked++;
-                now = emit.rest().update(context, operation);
+                current = emit.rest().update(context, operation);
                 open.add(reply.to(operation, counts.merge(thread, 1, Integer::sum) - 1));
                 continue;
             }
             if (!(step instanceof Generator.Pending pending)) {
                 return history;
             }
-            now = pending.rest();
+            current = pending.rest();
             context = context.at(context.time() + 1_000_000);
-            if (context.time() > PATIENCE) {
-                throw new AssertionError("pending forever: " + now);
+            if (context.time() > TIMEOUT_NANOS) {
+                throw new AssertionError("pending forever: " + current);
             }
         }
         return history;

@@ -5,11 +5,11 @@ import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.Pages;
-import io.schism.workloads.client.PositionedStore;
 import io.schism.workloads.client.Ranges;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
-import io.schism.workloads.client.Stores;
 import io.schism.workloads.client.StreamedRanges;
 import io.schism.workloads.client.Transactions;
 import io.schism.workloads.client.Watches;
@@ -23,29 +23,29 @@ import java.util.function.Supplier;
 
 /**
  * A cluster whose nodes share one in-memory store. Every call yields to the scheduler and then completes immediately.
- * Some calls time out, before or after taking effect. Not thread-safe; {@link Rehearsal} runs one thread at a time.
+ * Some calls time out, before or after taking effect. Not thread-safe; {@link SimulatedRun} runs one thread at a time.
  */
-public final class MemoryCluster implements Stores {
+public final class MemoryCluster implements SessionFactory {
     private static final int NODES = 3;
-    private static final double TIMEOUTS = 0.02;
+    private static final double TIMEOUT_PROBABILITY = 0.02;
 
     final MemoryStore store;
     /** The TTL of every granted lease. */
-    final Map<Long, Duration> granted = new HashMap<>();
+    final Map<Long, Duration> leaseTtls = new HashMap<>();
 
     /** The leader's term. With {@link Bug#RENEWALS_LOST}, the first node always responds to keep-alives in term 1. */
     long term = 1;
 
-    private final MemoryPositions positions;
+    private final MemoryRevisionedStore revisionedStore;
     private final boolean appends;
     private final boolean leases;
-    private final Random chance = new Random(7);
-    private Runnable turn = () -> {};
+    private final Random random = new Random(7);
+    private Runnable beforeCall = () -> {};
     private LongSupplier clock = () -> 0;
 
     private MemoryCluster(Bug bug, boolean appends, boolean leases) {
         this.store = new MemoryStore(bug);
-        this.positions = new MemoryPositions(bug);
+        this.revisionedStore = new MemoryRevisionedStore(bug);
         this.appends = appends;
         this.leases = leases;
     }
@@ -61,20 +61,20 @@ public final class MemoryCluster implements Stores {
     }
 
     /** Returns an etcd-like cluster whose first node is a stale leader that still acknowledges keep-alives. */
-    public static MemoryCluster withOldLeader() {
+    public static MemoryCluster withStaleLeader() {
         MemoryCluster cluster = with(Bug.RENEWALS_LOST);
         cluster.term = 2;
         return cluster;
     }
 
     /** Sets the hook that runs before each call, and the clock. */
-    void direct(Runnable letOthersGoFirst, LongSupplier nanos) {
-        turn = letOthersGoFirst;
+    void attachScheduler(Runnable yieldHook, LongSupplier nanos) {
+        beforeCall = yieldHook;
         clock = nanos;
     }
 
     /** Triggers the bugs that strike at the end of the main phase. */
-    void endMainPart() {
+    void endMainPhase() {
         store.end();
     }
 
@@ -90,23 +90,23 @@ public final class MemoryCluster implements Stores {
     @Override
     public Session open(int node) {
         MemoryMember member = new MemoryMember(this, node % NODES, appends);
-        Map<Class<?>, Object> abilities = new HashMap<>();
-        abilities.put(Transactions.class, member);
-        abilities.put(GuardedObjects.class, GuardedObjects.in(member));
-        abilities.put(StreamedRanges.class, member);
-        abilities.put(Ranges.class, member);
-        abilities.put(Pages.class, member);
-        abilities.put(PositionedStore.class, positions.on(this, node % NODES));
-        abilities.put(KeyValue.class, member);
-        abilities.put(Locks.class, new Locks(member));
+        Map<Class<?>, Object> capabilities = new HashMap<>();
+        capabilities.put(Transactions.class, member);
+        capabilities.put(GuardedObjects.class, GuardedObjects.in(member));
+        capabilities.put(StreamedRanges.class, member);
+        capabilities.put(Ranges.class, member);
+        capabilities.put(Pages.class, member);
+        capabilities.put(RevisionedStore.class, revisionedStore.on(this, node % NODES));
+        capabilities.put(KeyValue.class, member);
+        capabilities.put(Locks.class, new Locks(member));
         if (leases) {
-            abilities.put(Leases.class, new MemoryLeases(this, member, node % NODES));
-            abilities.put(Watches.class, new MemoryWatches(this));
+            capabilities.put(Leases.class, new MemoryLeases(this, member, node % NODES));
+            capabilities.put(Watches.class, new MemoryWatches(this));
         }
         return new Session() {
             @Override
-            public <T> Optional<T> ability(Class<T> type) {
-                return Optional.ofNullable(abilities.get(type)).map(type::cast);
+            public <T> Optional<T> capability(Class<T> type) {
+                return Optional.ofNullable(capabilities.get(type)).map(type::cast);
             }
 
             @Override
@@ -116,14 +116,14 @@ public final class MemoryCluster implements Stores {
 
     /** Runs one client call, which may time out. */
     <T> T call(Supplier<T> call) {
-        turn.run();
+        beforeCall.run();
         store.expire(now());
-        boolean late = chance.nextDouble() < TIMEOUTS;
-        if (late && chance.nextBoolean()) {
+        boolean timesOut = random.nextDouble() < TIMEOUT_PROBABILITY;
+        if (timesOut && random.nextBoolean()) {
             throw new StoreException(StoreException.Kind.TIMEOUT, "request lost", null);
         }
         T result = call.get();
-        if (late) {
+        if (timesOut) {
             throw new StoreException(StoreException.Kind.TIMEOUT, "response lost", null);
         }
         return result;

@@ -13,26 +13,26 @@ import java.util.Set;
 final class MemoryLeases implements Leases {
     private final MemoryCluster cluster;
     private final MemoryMember member;
-    private final boolean forgetful;
+    private final boolean dropsKeepAlives;
 
     MemoryLeases(MemoryCluster cluster, MemoryMember member, int node) {
         this.cluster = cluster;
         this.member = member;
-        this.forgetful = node == 0 && cluster.store.bug() == Bug.RENEWALS_LOST;
+        this.dropsKeepAlives = node == 0 && cluster.store.bug() == Bug.RENEWALS_LOST;
     }
 
     @Override
     public Lease grant(Duration timeToLive) {
         Lease lease = cluster.call(() -> cluster.store.grant(timeToLive, cluster.now()));
-        cluster.granted.put(lease.id(), timeToLive);
+        cluster.leaseTtls.put(lease.id(), timeToLive);
         return lease;
     }
 
     @Override
     public Duration keepAlive(long lease) {
         return cluster.call(() -> {
-            found(cluster.store.alive(lease));
-            Duration time = cluster.granted.getOrDefault(lease, Duration.ZERO);
+            requireExists(cluster.store.alive(lease));
+            Duration time = cluster.leaseTtls.getOrDefault(lease, Duration.ZERO);
             cluster.store.renew(lease, time, cluster.now());
             return time;
         });
@@ -40,7 +40,7 @@ final class MemoryLeases implements Leases {
 
     @Override
     public void revoke(long lease) {
-        cluster.call(() -> found(cluster.store.revoke(lease)));
+        cluster.call(() -> requireExists(cluster.store.revoke(lease)));
     }
 
     @Override
@@ -54,41 +54,41 @@ final class MemoryLeases implements Leases {
             leases.forEach(lease -> cluster.store.renew(lease, timeToLive, cluster.now()));
             return leases.size();
         });
-        leases.forEach(lease -> cluster.granted.put(lease, timeToLive));
+        leases.forEach(lease -> cluster.leaseTtls.put(lease, timeToLive));
     }
 
     @Override
-    public Renewal keepAliveAll(List<Long> leases) {
+    public KeepAliveResult keepAliveAll(List<Long> leases) {
         return cluster.call(() -> {
-            if (forgetful) {
-                return new Renewal(Set.of(), new Stand(1, cluster.term == 1 ? cluster.store.revision() : 1));
+            if (dropsKeepAlives) {
+                return new KeepAliveResult(Set.of(), new Header(1, cluster.term == 1 ? cluster.store.revision() : 1));
             }
             Set<Long> gone = new HashSet<>();
             for (long lease : leases) {
                 if (cluster.store.alive(lease)) {
-                    cluster.store.renew(lease, cluster.granted.getOrDefault(lease, Duration.ZERO), cluster.now());
+                    cluster.store.renew(lease, cluster.leaseTtls.getOrDefault(lease, Duration.ZERO), cluster.now());
                 } else {
                     gone.add(lease);
                 }
             }
-            return new Renewal(gone, stand());
+            return new KeepAliveResult(gone, header());
         });
     }
 
     @Override
-    public Stand revokeAll(List<Long> leases) {
+    public Header revokeAll(List<Long> leases) {
         return cluster.call(() -> {
             leases.forEach(cluster.store::revoke);
-            return stand();
+            return header();
         });
     }
 
-    private Stand stand() {
-        return new Stand(cluster.term, cluster.store.revision());
+    private Header header() {
+        return new Header(cluster.term, cluster.store.revision());
     }
 
-    private static boolean found(boolean there) {
-        if (!there) {
+    private static boolean requireExists(boolean exists) {
+        if (!exists) {
             throw new StoreException(StoreException.Kind.NOT_FOUND, "no such lease", null);
         }
         return true;

@@ -1,7 +1,7 @@
 package io.schism.workloads.memory;
 
-import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.workloads.client.Pages;
 import io.schism.workloads.client.Ranges;
 import io.schism.workloads.client.StreamedRanges;
@@ -12,7 +12,7 @@ import java.util.List;
 /** One node, which serves transactions and range reads. */
 final class MemoryMember implements Transactions, Ranges, Pages, StreamedRanges {
     /** The number of keys in the first chunk of a stream. */
-    private static final int PART = 5;
+    private static final int CHUNK_SIZE = 5;
 
     private final MemoryCluster cluster;
     private final int node;
@@ -25,12 +25,12 @@ final class MemoryMember implements Transactions, Ranges, Pages, StreamedRanges 
     }
 
     @Override
-    public Decided run(Txn transaction) {
+    public TxnResult run(Txn transaction) {
         return cluster.call(() -> cluster.store.run(transaction, node));
     }
 
     @Override
-    public boolean appends() {
+    public boolean supportsAppend() {
         return appends;
     }
 
@@ -41,12 +41,12 @@ final class MemoryMember implements Transactions, Ranges, Pages, StreamedRanges 
 
     @Override
     public View stream(String prefix) {
-        Page first = page(prefix, "", PART, 0);
+        Page first = page(prefix, "", CHUNK_SIZE, 0);
         List<Entry> entries = new ArrayList<>(first.view().entries());
         if (first.more()) {
             long revision =
                     cluster.store.bug() == Bug.STREAMS_MIXED ? 0 : first.view().revision();
-            String last = entries.get(PART - 1).key();
+            String last = entries.get(CHUNK_SIZE - 1).key();
             entries.addAll(
                     page(prefix, last, Integer.MAX_VALUE, revision).view().entries());
         }
@@ -56,8 +56,8 @@ final class MemoryMember implements Transactions, Ranges, Pages, StreamedRanges 
     @Override
     public Page page(String prefix, String after, int limit, long revision) {
         return cluster.call(() -> {
-            boolean newest = revision == 0 || cluster.store.bug() == Bug.PAGES_MIXED;
-            View all = newest ? cluster.store.prefix(prefix, node) : cluster.store.prefixAt(prefix, revision);
+            boolean latest = revision == 0 || cluster.store.bug() == Bug.PAGES_MIXED;
+            View all = latest ? cluster.store.prefix(prefix, node) : cluster.store.prefixAt(prefix, revision);
             List<Entry> rest = all.entries().stream()
                     .filter(entry -> entry.key().compareTo(after) > 0)
                     .toList();

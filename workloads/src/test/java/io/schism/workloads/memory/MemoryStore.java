@@ -2,11 +2,11 @@ package io.schism.workloads.memory;
 
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Keys;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Found;
+import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Leases.Lease;
 import io.schism.workloads.client.Ranges;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An etcd-like store of keys, revisions, leases and events, with a seeded {@link Bug}. Not thread-safe. */
 final class MemoryStore implements Keyspace {
-    private static final int EVERY = 10;
-    private static final int AGE = 20;
+    private static final int BUG_PERIOD = 10;
+    private static final int STALENESS = 20;
     private static final int BUGGY_NODE = 0;
 
     private final Bug bug;
@@ -49,14 +49,14 @@ final class MemoryStore implements Keyspace {
     // Keys
 
     @Override
-    public List<Entry> range(Keys wanted) {
+    public List<Entry> range(KeyRange keys) {
         return entries.values().stream()
-                .filter(entry -> wanted.contains(entry.key()))
+                .filter(entry -> keys.contains(entry.key()))
                 .toList();
     }
 
     @Override
-    public Optional<List<Entry>> rangeAt(Keys wanted, long position) {
+    public Optional<List<Entry>> rangeAt(KeyRange keys, long atRevision) {
         return Optional.empty();
     }
 
@@ -66,7 +66,7 @@ final class MemoryStore implements Keyspace {
         events.add(new Event(
                 change.key(),
                 change.deleted() ? Optional.empty() : Optional.of(Versioned.of(change)),
-                change.modified(),
+                change.modRevision(),
                 before == null,
                 Optional.ofNullable(before).map(Versioned::of)));
         afterFirst = afterFirst == null ? new TreeMap<>(entries) : afterFirst;
@@ -77,24 +77,24 @@ final class MemoryStore implements Keyspace {
         List<Entry> found = seen.values().stream()
                 .filter(entry -> entry.key().startsWith(prefix))
                 .toList();
-        return Ranges.View.of(new Found(revision, found.size(), false, found));
+        return Ranges.View.of(new GetResult(revision, found.size(), false, found));
     }
 
     /** Returns the keys under the prefix at a past revision, rebuilt from the events. */
     Ranges.View prefixAt(String prefix, long at) {
-        TreeMap<String, Ranges.Entry> then = new TreeMap<>();
+        TreeMap<String, Ranges.Entry> snapshot = new TreeMap<>();
         for (Event event : events) {
             if (event.revision() > at || !event.key().startsWith(prefix)) {
                 continue;
             }
-            Ranges.Entry before = then.remove(event.key());
+            Ranges.Entry before = snapshot.remove(event.key());
             event.value()
-                    .ifPresent(value -> then.put(
+                    .ifPresent(value -> snapshot.put(
                             event.key(),
                             new Ranges.Entry(
                                     event.key(), before == null ? event.revision() : before.created(), value)));
         }
-        return new Ranges.View(revision, List.copyOf(then.values()));
+        return new Ranges.View(revision, List.copyOf(snapshot.values()));
     }
 
     Bug bug() {
@@ -102,40 +102,40 @@ final class MemoryStore implements Keyspace {
     }
 
     private boolean stale(int node) {
-        return bug == Bug.STALE_READS && node == BUGGY_NODE && past.size() == AGE;
+        return bug == Bug.STALE_READS && node == BUGGY_NODE && past.size() == STALENESS;
     }
 
-    private boolean blind(int node) {
+    private boolean lostDisk(int node) {
         return bug == Bug.DISK_LOST && node == BUGGY_NODE;
     }
 
-    Decided run(Txn transaction, int node) {
+    TxnResult run(Txn transaction, int node) {
         if (transaction.readOnly()) {
             TreeMap<String, Entry> now = entries;
-            entries = stale(node) ? past.getFirst() : blind(node) ? new TreeMap<>() : entries;
-            Decided read = apply(transaction, holds(transaction), false);
+            entries = stale(node) ? past.getFirst() : lostDisk(node) ? new TreeMap<>() : entries;
+            TxnResult read = apply(transaction, holds(transaction), false);
             entries = now;
             return read;
         }
-        boolean unlucky = ++writes % EVERY == 0;
+        boolean bugStrikes = ++writes % BUG_PERIOD == 0;
         TreeMap<String, Entry> before = new TreeMap<>(entries);
-        entries = blind(node) ? new TreeMap<>() : entries;
+        entries = lostDisk(node) ? new TreeMap<>() : entries;
         boolean holds = holds(transaction);
         entries = new TreeMap<>(before);
-        Decided decided = apply(transaction, holds, unlucky && bug == Bug.TORN);
-        if (unlucky && bug == Bug.WRITES_LOST) {
+        TxnResult response = apply(transaction, holds, bugStrikes && bug == Bug.TORN);
+        if (bugStrikes && bug == Bug.WRITES_LOST) {
             entries = before;
         }
-        if (unlucky && bug == Bug.WRITES_DOUBLED) {
+        if (bugStrikes && bug == Bug.WRITES_DOUBLED) {
             apply(transaction, holds, false);
         }
         past.addLast(before);
-        if (past.size() > AGE) {
+        if (past.size() > STALENESS) {
             past.removeFirst();
         }
         return bug == Bug.REVISIONS_REUSED && node == BUGGY_NODE
-                ? new Decided(decided.position() - 1, decided.succeeded(), decided.answers())
-                : decided;
+                ? new TxnResult(response.revision() - 1, response.succeeded(), response.responses())
+                : response;
     }
 
     private boolean holds(Txn transaction) {
@@ -147,15 +147,15 @@ final class MemoryStore implements Keyspace {
                 || comparison.holds(entries.get(comparison.key()));
     }
 
-    private Decided apply(Txn transaction, boolean holds, boolean firstWriteOnly) {
+    private TxnResult apply(Txn transaction, boolean holds, boolean firstWriteOnly) {
         Txn branch = new Txn(List.of(), holds ? transaction.then() : transaction.otherwise());
         revision += branch.readOnly() ? 0 : 1;
         afterFirst = null;
-        Decided done = (Decided) RequestInterpreter.run(branch, this, revision);
+        TxnResult result = (TxnResult) RequestInterpreter.run(branch, this, revision);
         if (firstWriteOnly && afterFirst != null) {
             entries = afterFirst;
         }
-        return new Decided(revision, holds, done.answers());
+        return new TxnResult(revision, holds, result.responses());
     }
 
     /** Triggers the bugs that strike at the end of the main phase. */
@@ -212,18 +212,18 @@ final class MemoryStore implements Keyspace {
 
     /** Returns the events under the prefix, starting at the given revision. */
     List<Event> events(String prefix, long from) {
-        List<Event> told = new ArrayList<>();
+        List<Event> delivered = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
             Event event = events.get(i);
-            boolean unlucky = i % EVERY == EVERY - 1;
-            if (event.revision() < from || !event.key().startsWith(prefix) || (unlucky && bug == Bug.EVENTS_LOST)) {
+            boolean bugStrikes = i % BUG_PERIOD == BUG_PERIOD - 1;
+            if (event.revision() < from || !event.key().startsWith(prefix) || (bugStrikes && bug == Bug.EVENTS_LOST)) {
                 continue;
             }
-            told.add(event);
-            if (unlucky && bug == Bug.EVENTS_TWICE) {
-                told.add(event);
+            delivered.add(event);
+            if (bugStrikes && bug == Bug.EVENTS_TWICE) {
+                delivered.add(event);
             }
         }
-        return told;
+        return delivered;
     }
 }

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class ReadsAfterOutageTest {
     @Test
-    void asksForTheLastKeyBeforeAnOutageOnceTheNodeAnswersAgain() {
+    void rereadsLastKeyWhenNodeRecovers() {
         assertThat(keys("++--+++")).containsExactly(0L, 1L, 2L, 3L, 4L, 1L, 6L);
     }
 
     @Test
-    void asksAgainWhenThatReadIsNotAnswered() {
+    void retriesRereadWhenItFails() {
         assertThat(keys("+-+-++")).containsExactly(0L, 1L, 2L, 0L, 4L, 0L);
     }
 
@@ -31,7 +31,7 @@ class ReadsAfterOutageTest {
     /**
      * Returns the keys that one thread reads when each key is used once. {@code +} is a success, {@code -} a failure.
      */
-    private static List<Object> keys(String answers) {
+    private static List<Object> keys(String outcomes) {
         Generator generator = new ReadsAfterOutage(Generators.perKey(
                 1,
                 Long.MAX_VALUE,
@@ -39,11 +39,11 @@ class ReadsAfterOutageTest {
                 key -> Generators.limit(1, Generators.always(Task.of("read", null)))));
         Context context = Context.of(1, 1);
         List<Object> keys = new ArrayList<>();
-        for (int i = 0; i < answers.length(); i++) {
+        for (int i = 0; i < outcomes.length(); i++) {
             Generator.Emit emit = (Generator.Emit) generator.next(context);
             Object key = Objects.requireNonNull(emit.operation().key());
             keys.add(key);
-            Operation.Type end = answers.charAt(i) == '+' ? Operation.Type.OK : Operation.Type.FAIL;
+            Operation.Type end = outcomes.charAt(i) == '+' ? Operation.Type.OK : Operation.Type.FAIL;
             generator = emit.rest().update(context, new Operation(i, i, 0, end, "read", key, null, null));
         }
         return keys;

@@ -15,7 +15,7 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Simulation;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ class RegisterWorkloadTest {
     }
 
     @Test
-    void readsWhatWasWrittenAndComparedAndSet() {
+    void readReflectsWriteAndCompareAndSet() {
         Client client = workload.open(new MemoryStores(1), 0);
         client.invoke(operation("write", 3L));
         assertThat(client.invoke(operation("cas", List.of(3L, 4L))).type()).isEqualTo(Operation.Type.OK);
@@ -61,15 +61,15 @@ class RegisterWorkloadTest {
     }
 
     @Test
-    void keepsWhatIsNoNumberForTheCheckerToSee() {
+    void passesNonNumericValueToChecker() {
         MemoryStores stores = new MemoryStores(1);
         stores.put("r0", "garbage");
         assertThat(workload.open(stores, 0).invoke(operation("read", null))).isEqualTo(Outcome.ok("garbage"));
     }
 
     @Test
-    void refusesSystemWithoutKeyValues() {
-        Stores without = new Stores() {
+    void rejectsSystemWithoutKeyValueApi() {
+        SessionFactory incapableStores = new SessionFactory() {
             @Override
             public int nodes() {
                 return 1;
@@ -79,7 +79,7 @@ class RegisterWorkloadTest {
             public Session open(int node) {
                 return new Session() {
                     @Override
-                    public <T> Optional<T> ability(Class<T> type) {
+                    public <T> Optional<T> capability(Class<T> type) {
                         return Optional.empty();
                     }
 
@@ -89,7 +89,7 @@ class RegisterWorkloadTest {
             }
         };
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> workload.open(without, 0))
+                .isThrownBy(() -> workload.open(incapableStores, 0))
                 .withMessageContaining("register");
     }
 
@@ -110,7 +110,7 @@ class RegisterWorkloadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 7, 10, 40})
-    void worksWithWhateverConcurrencyFits(int concurrency) {
+    void emitsAllFunctionsAtAnyValidConcurrency(int concurrency) {
         WorkloadOptions options =
                 WorkloadOptions.builder().concurrency(concurrency).build();
         List<Operation> invocations = Simulation.imperfect(concurrency).invocations(workload.generator(options), 2_000);
@@ -118,7 +118,7 @@ class RegisterWorkloadTest {
     }
 
     @Test
-    void refusesConcurrencyThatLeavesThreadsWithoutKey() {
+    void rejectsConcurrencyThatLeavesThreadsWithoutKey() {
         WorkloadOptions options =
                 WorkloadOptions.builder().concurrency(12).nodes(5).build();
         assertThatIllegalArgumentException()
@@ -144,7 +144,7 @@ class RegisterWorkloadTest {
     }
 
     /** Runs the workload on one thread, so that the verdict depends only on the store. */
-    private Verdict verdict(Stores stores) {
+    private Verdict verdict(SessionFactory stores) {
         WorkloadOptions options = WorkloadOptions.builder()
                 .nodes(5)
                 .concurrency(10)
@@ -191,7 +191,7 @@ class RegisterWorkloadTest {
     }
 
     /** A cluster in which one node returns the value from before the last write. */
-    private static final class StaleNode implements Stores, KeyValue {
+    private static final class StaleNode implements SessionFactory, KeyValue {
         private final MemoryStores current;
         private final MemoryStores previous;
         private final int stale;

@@ -3,7 +3,7 @@ package io.schism.workloads.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreAnswer.Leased;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
@@ -16,23 +16,23 @@ import org.junit.jupiter.api.Test;
 
 class StoreGeneratorTest {
     /** With eight threads on one node, the fifth contends for locks. */
-    private static final int LOCKS = 4;
+    private static final int LOCKER = 4;
 
     /** The sixth thread keeps leases alive. */
-    private static final int KEEPS = 5;
+    private static final int LEASE_KEEPER = 5;
 
     /** Without leases, the fifth thread only reads. */
-    private static final int ASKS = 4;
+    private static final int READER = 4;
 
-    private static final int USES = 1;
+    private static final int READER_WRITER = 1;
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void revokesTheLeaseOfALockThatWasNotAnswered() {
-        Context context = only(LOCKS, 8);
+    void revokesLeaseWhenLockRequestIsIndeterminate() {
+        Context context = onlyFree(LOCKER, 8);
 
-        Emit grant = (Emit) new StoreGenerator(options(8, true), Sizes.of(1)).next(context);
-        Emit lock = next(grant, Operation.Type.OK, new Leased(1, 7, 10, 0).json(), context);
+        Emit grant = (Emit) new StoreGenerator(options(8, true), ScaleParameters.of(1)).next(context);
+        Emit lock = next(grant, Operation.Type.OK, new LeaseResponse(1, 7, 10, 0).json(), context);
         Emit revoke = next(lock, Operation.Type.INFO, null, context);
         Emit again = next(revoke, Operation.Type.INFO, null, context);
 
@@ -43,21 +43,21 @@ class StoreGeneratorTest {
     }
 
     @Test
-    void keepsAsManyLeasesAliveAsTheRunHasDrawn() {
-        Context context = only(KEEPS, 8);
-        Emit sent = (Emit) new StoreGenerator(options(8, true), new Sizes(3, 3, 12, 4, 1, 0)).next(context);
-        List<String> asked = new ArrayList<>();
+    void keepsConfiguredNumberOfLeasesAlive() {
+        Context context = onlyFree(LEASE_KEEPER, 8);
+        Emit sent = (Emit) new StoreGenerator(options(8, true), new ScaleParameters(3, 3, 12, 4, 1, 0)).next(context);
+        List<String> issued = new ArrayList<>();
         for (long lease = 1; lease <= 10; lease++) {
-            asked.add(sent.operation().f() + " " + sent.operation().value());
+            issued.add(sent.operation().f() + " " + sent.operation().value());
             boolean gone = lease == 8; // the second keep-alive fails
             context = context.at(context.time() + 1_000_000_000L);
-            Object answer = sent.operation().f().equals("put")
+            Object response = sent.operation().f().equals("put")
                     ? Map.of("at", lease)
-                    : new Leased(1, sent.operation().f().equals("grant") ? lease : 1, 2, 0).json();
-            sent = next(sent, gone ? Operation.Type.FAIL : Operation.Type.OK, gone ? null : answer, context);
+                    : new LeaseResponse(1, sent.operation().f().equals("grant") ? lease : 1, 2, 0).json();
+            sent = next(sent, gone ? Operation.Type.FAIL : Operation.Type.OK, gone ? null : response, context);
         }
 
-        assertThat(asked)
+        assertThat(issued)
                 .containsExactly(
                         "grant {seconds=2}",
                         "put {key=held0.1, value=v0, lease=1}",
@@ -72,37 +72,38 @@ class StoreGeneratorTest {
     }
 
     @Test
-    void waitsForNoLockAtTheEnd() {
-        Context context = only(LOCKS, 8);
+    void doesNotAcquireLocksNearTimeLimit() {
+        Context context = onlyFree(LOCKER, 8);
 
-        assertThat(new StoreGenerator(options(8, true), Sizes.of(1)).next(context.at(30 * SECOND - 1)))
+        assertThat(new StoreGenerator(options(8, true), ScaleParameters.of(1)).next(context.at(30 * SECOND - 1)))
                 .isNotInstanceOf(Emit.class);
     }
 
     @Test
-    void aNodeIsStillAskedWhileItsWritersWait() {
-        Emit changes = (Emit) new StoreGenerator(options(8, false), Sizes.of(1)).next(only(0, 8));
-        Context asker = only(ASKS, 8).at(SECOND);
+    void keepsReadingFromNodeWhileItsWritersAreBlocked() {
+        Emit changes = (Emit) new StoreGenerator(options(8, false), ScaleParameters.of(1)).next(onlyFree(0, 8));
+        Context readerContext = onlyFree(READER, 8).at(SECOND);
 
-        Emit read = next(changes, Operation.Type.OK, Map.of("at", 7L), asker);
-        Generator answered = read.rest().update(asker, completion(read, Operation.Type.FAIL, null));
+        Emit read = next(changes, Operation.Type.OK, Map.of("at", 7L), readerContext);
+        Generator afterFailure = read.rest().update(readerContext, completion(read, Operation.Type.FAIL, null));
 
         assertThat(read.operation().f()).isEqualTo("get");
-        assertThat(answered.next(asker.at(2 * SECOND)))
+        assertThat(afterFailure.next(readerContext.at(2 * SECOND)))
                 .as("no new read until the revision advances")
                 .isNotInstanceOf(Emit.class);
     }
 
     @Test
-    void goesOnWithASpareThreadAndLeavesTheRequestOpen() {
-        Emit first = (Emit) new StoreGenerator(options(9, false), Sizes.of(1)).next(only(USES, 9));
-        Context spare = only(8, 9);
+    void movesToSpareThreadAndLeavesRequestInFlight() {
+        Emit first =
+                (Emit) new StoreGenerator(options(9, false), ScaleParameters.of(1)).next(onlyFree(READER_WRITER, 9));
+        Context spare = onlyFree(8, 9);
 
         assertThat(first.rest().next(spare.at(SECOND - 1))).isNotInstanceOf(Emit.class);
         Emit second = (Emit) first.rest().next(spare.at(SECOND));
 
         assertThat(second.operation().process()).isEqualTo(8);
-        Context late = only(USES, 9).at(SECOND + 1);
+        Context late = onlyFree(READER_WRITER, 9).at(SECOND + 1);
         assertThat(second.rest()
                         .update(late, completion(first, Operation.Type.INFO, null))
                         .next(late))
@@ -119,7 +120,7 @@ class StoreGeneratorTest {
     }
 
     /** Returns a context in which only the given thread is free. */
-    private static Context only(int free, int threads) {
+    private static Context onlyFree(int free, int threads) {
         Context context = Context.of(threads, 1);
         for (int thread = 0; thread < threads; thread++) {
             context = thread == free ? context : context.invoked(thread);
@@ -127,13 +128,13 @@ class StoreGeneratorTest {
         return context;
     }
 
-    private static Operation completion(Emit asked, Operation.Type type, @Nullable Object value) {
+    private static Operation completion(Emit issued, Operation.Type type, @Nullable Object value) {
         return new Operation(
-                1, 1, asked.operation().process(), type, asked.operation().f(), null, value, null);
+                1, 1, issued.operation().process(), type, issued.operation().f(), null, value, null);
     }
 
-    private static Emit next(Emit asked, Operation.Type type, @Nullable Object value, Context context) {
+    private static Emit next(Emit issued, Operation.Type type, @Nullable Object value, Context context) {
         return (Emit)
-                asked.rest().update(context, completion(asked, type, value)).next(context);
+                issued.rest().update(context, completion(issued, type, value)).next(context);
     }
 }

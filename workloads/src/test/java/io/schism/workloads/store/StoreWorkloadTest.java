@@ -7,21 +7,21 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.client.PositionedStore.Extra;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
-import io.schism.workloads.memory.Rehearsal;
+import io.schism.workloads.memory.SimulatedRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StoreWorkloadTest {
-    private static History play(Set<Extra> extras) {
-        return play(extras, Bug.NONE);
+    private static History run(Set<Feature> extras) {
+        return run(extras, Bug.NONE);
     }
 
-    private static History play(Set<Extra> extras, Bug bug) {
+    private static History run(Set<Feature> extras, Bug bug) {
         WorkloadOptions options = WorkloadOptions.builder()
                 .nodes(3)
                 .concurrency(132)
@@ -30,7 +30,7 @@ class StoreWorkloadTest {
                 .extras(extras)
                 .timeLimit(Duration.ofSeconds(20))
                 .build();
-        return Rehearsal.play(new StoreWorkload(), options, MemoryCluster.with(bug));
+        return SimulatedRun.run(new StoreWorkload(), options, MemoryCluster.with(bug));
     }
 
     private static long count(History history, String f, String part) {
@@ -42,9 +42,9 @@ class StoreWorkloadTest {
     }
 
     @Test
-    void sendsExtrasOnlyWhereTheyAreWelcome() {
-        History all = play(Set.of(Extra.values()));
-        History none = play(Set.of());
+    void sendsOptionalRequestsOnlyWhenSupported() {
+        History all = run(Set.of(Feature.values()));
+        History none = run(Set.of());
 
         assertThat(count(all, "compact", "")).isPositive();
         assertThat(count(all, "txn", "at=")).isPositive();
@@ -53,9 +53,9 @@ class StoreWorkloadTest {
     }
 
     @Test
-    void convictsAStoreWhoseWatchesOfOneKeyLoseChanges() {
-        CheckResult result =
-                Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.EVENTS_OF_ONE_KEY_LOST));
+    void detectsSingleKeyWatchThatDropsEvents() {
+        CheckResult result = SimulatedRun.check(
+                new StoreWorkload(), run(Set.of(Feature.FILTERED_WATCHES), Bug.EVENTS_OF_ONE_KEY_LOST));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason())
@@ -64,9 +64,9 @@ class StoreWorkloadTest {
     }
 
     @Test
-    void convictsAStoreWhoseWatchesTellWrongPreviousValues() {
+    void detectsWrongPrevKvInWatchEvents() {
         CheckResult result =
-                Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.PREVIOUS_VALUES_OLD));
+                SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.FILTERED_WATCHES), Bug.PREVIOUS_VALUES_OLD));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason())
@@ -76,7 +76,7 @@ class StoreWorkloadTest {
 
     @Test
     void spareThreadsSendBurstsOfTransactions() {
-        History history = play(Set.of());
+        History history = run(Set.of());
         int clients = 33;
 
         List<Operation> bySpare = history.operations().stream()
@@ -87,20 +87,20 @@ class StoreWorkloadTest {
         assertThat(bySpare)
                 .extracting(Operation::f)
                 .containsOnly("txn")
-                .hasSize(Math.min(Sizes.of(0).burst(), 49));
+                .hasSize(Math.min(ScaleParameters.of(0).burst(), 49));
     }
 
     @Test
-    void convictsAStoreWhoseLeasesNeverEnd() {
-        CheckResult result = Rehearsal.judge(new StoreWorkload(), play(Set.of(), Bug.LEASES_NEVER_END));
+    void detectsLeasesThatNeverExpire() {
+        CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(), Bug.LEASES_NEVER_END));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).contains("Lease never expired", "still existed");
     }
 
     @Test
-    void passesAHealthyStoreWithAllExtras() {
-        CheckResult result = Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.values())));
+    void isValidOnCorrectStoreWithAllOptionalRequests() {
+        CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.values())));
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }

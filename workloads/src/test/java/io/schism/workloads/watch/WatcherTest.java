@@ -34,7 +34,7 @@ class WatcherTest {
     private final Watcher watcher = new Watcher(() -> revision, stream);
 
     @Test
-    void comesToTheEndInOneOperationHoweverFarBehindItIs() {
+    void catchesUpInOneOperationRegardlessOfBacklog() {
         watcher.follow(FOLLOW);
         revision = 2_000;
         LongStream.rangeClosed(1, 2_000).forEach(stream::send);
@@ -48,7 +48,7 @@ class WatcherTest {
     }
 
     @Test
-    void oneThatStaysBehindTellsWhatItWasToldAndIsNotThere() {
+    void laggingWatcherReturnsItsEventsAndVerdictIsUnknown() {
         watcher.follow(FOLLOW);
         revision = 3;
         stream.send(1);
@@ -63,7 +63,7 @@ class WatcherTest {
     }
 
     @Test
-    void progressCountsWhereTheRestOfTheRevisionsAreNoneOfItsKeys() {
+    void catchesUpThroughProgressNotification() {
         watcher.follow(FOLLOW);
         revision = 9;
         stream.progress = 9;
@@ -72,7 +72,7 @@ class WatcherTest {
     }
 
     @Test
-    void goesOnAfterABreakAtTheRevisionAfterTheLastOne() {
+    void resumesAtNextRevisionAfterDisconnect() {
         watcher.follow(FOLLOW);
         stream.send(4);
         stream.breaks = true;
@@ -88,7 +88,7 @@ class WatcherTest {
     private static Verdict verdict(Outcome outcome) {
         Operation invocation = new Operation(0, 0, 0, Operation.Type.INVOKE, "watch", null, LAST, null);
         Operation completion = new Operation(1, 1, 0, outcome.type(), "watch", null, outcome.value(), outcome.error());
-        return new CatchingUp()
+        return new WatchConvergenceChecker()
                 .check(History.of(List.of(invocation, completion)), Budget.ofDefaults())
                 .verdict();
     }

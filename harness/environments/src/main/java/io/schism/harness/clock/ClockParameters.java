@@ -12,24 +12,24 @@ import java.time.Duration;
  * @param wall the skew of the wall clock
  * @param monotonic the skew of the monotonic clock
  */
-record ClockParameters(Line wall, Line monotonic) {
+record ClockParameters(LinearSkew wall, LinearSkew monotonic) {
     static final int BYTES = 48;
 
     /** Returns the parameters for two skews that start at the given clock readings, in nanoseconds. */
     static ClockParameters of(Skew wall, long wallNow, Skew monotonic, long monotonicNow) {
-        return new ClockParameters(Line.of(wall, wallNow), Line.of(monotonic, monotonicNow));
+        return new ClockParameters(LinearSkew.of(wall, wallNow), LinearSkew.of(monotonic, monotonicNow));
     }
 
     static ClockParameters decode(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         return new ClockParameters(
-                new Line(buffer.getLong(), buffer.getLong(), buffer.getLong()),
-                new Line(buffer.getLong(), buffer.getLong(), buffer.getLong()));
+                new LinearSkew(buffer.getLong(), buffer.getLong(), buffer.getLong()),
+                new LinearSkew(buffer.getLong(), buffer.getLong(), buffer.getLong()));
     }
 
     byte[] encode() {
         ByteBuffer buffer = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        for (Line line : new Line[] {wall, monotonic}) {
+        for (LinearSkew line : new LinearSkew[] {wall, monotonic}) {
             buffer.putLong(line.offset).putLong(line.anchor).putLong(line.drift);
         }
         return buffer.array();
@@ -42,15 +42,15 @@ record ClockParameters(Line wall, Line monotonic) {
      * @param anchor the true time at which the drift starts, in nanoseconds on that clock
      * @param drift nanoseconds gained per nanosecond, as a signed 32.32 fixed-point number
      */
-    record Line(long offset, long anchor, long drift) {
+    record LinearSkew(long offset, long anchor, long drift) {
         private static final double ONE = 1L << 32;
 
-        static Line of(Skew skew, long now) {
-            return new Line(skew.offset().toNanos(), now, Math.round(skew.drift() * ONE));
+        static LinearSkew of(Skew skew, long now) {
+            return new LinearSkew(skew.offset().toNanos(), now, Math.round(skew.drift() * ONE));
         }
 
         /** Returns how far the skewed clock is ahead of the true clock at true time {@code now}. */
-        Duration ahead(long now) {
+        Duration offsetAt(long now) {
             long gained = (Math.multiplyHigh(now - anchor, drift) << 32) | (((now - anchor) * drift) >>> 32);
             return Duration.ofNanos(offset + gained);
         }

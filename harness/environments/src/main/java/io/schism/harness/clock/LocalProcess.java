@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
 public final class LocalProcess implements TargetProcess {
     /** Number of polls, 1 ms apart. On a busy machine a thread must be scheduled before it can stop. */
-    private static final int WAIT_TRIES = 5_000;
+    private static final int MAX_POLLS = 5_000;
 
     private final long pid;
     private final BooleanSupplier frozen;
@@ -75,8 +75,8 @@ public final class LocalProcess implements TargetProcess {
 
     @Override
     public Stopped stop() throws IOException {
-        boolean stoppedBefore = frozen.getAsBoolean() || stopped();
-        if (!stoppedBefore) {
+        boolean alreadyStopped = frozen.getAsBoolean() || stopped();
+        if (!alreadyStopped) {
             signal("STOP");
             awaitStopped();
         }
@@ -93,7 +93,7 @@ public final class LocalProcess implements TargetProcess {
 
             @Override
             public void close() throws IOException {
-                if (!stoppedBefore) {
+                if (!alreadyStopped) {
                     signal("CONT");
                 }
             }
@@ -101,14 +101,14 @@ public final class LocalProcess implements TargetProcess {
     }
 
     private void awaitStopped() throws IOException {
-        for (int i = 0; i < WAIT_TRIES; i++) {
+        for (int i = 0; i < MAX_POLLS; i++) {
             if (stopped()) {
                 return;
             }
-            pause(1);
+            sleep(1);
         }
         signal("CONT");
-        throw new IOException("process " + pid + " did not stop within " + WAIT_TRIES + " ms");
+        throw new IOException("process " + pid + " did not stop within " + MAX_POLLS + " ms");
     }
 
     private boolean stopped() throws IOException {
@@ -116,7 +116,7 @@ public final class LocalProcess implements TargetProcess {
             String stat;
             try {
                 stat = Files.readString(task.resolve("stat"));
-            } catch (NoSuchFileException ended) {
+            } catch (NoSuchFileException e) {
                 continue; // the thread has just exited
             }
             char state = stat.charAt(stat.lastIndexOf(')') + 2);
@@ -144,7 +144,7 @@ public final class LocalProcess implements TargetProcess {
     }
 
     /** Sleeps for the given time, so that the target process can make progress. */
-    static void pause(int millis) throws IOException {
+    static void sleep(int millis) throws IOException {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException e) {

@@ -21,7 +21,7 @@ import java.util.Optional;
  * places the stub in the padding, which needs neither ptrace nor a new memory mapping.
  */
 final class SkewedProcess {
-    private static final int TRIES = 50;
+    private static final int MAX_ATTEMPTS = 50;
 
     private final TargetProcess process;
     private final AddressRange range;
@@ -29,7 +29,7 @@ final class SkewedProcess {
     private final Stub stub;
     private final int stubOffset;
     private final Map<Integer, byte[]> jumps;
-    private final long monotonicLead;
+    private final long monotonicClockOffset;
 
     /**
      * @param original the unpatched bytes of the whole range
@@ -45,7 +45,7 @@ final class SkewedProcess {
             Map<Integer, byte[]> jumps)
             throws IOException {
         this.process = process;
-        this.monotonicLead = process.monotonicLead();
+        this.monotonicClockOffset = process.monotonicClockOffset();
         this.range = range;
         this.original = original;
         this.stub = stub;
@@ -81,8 +81,8 @@ final class SkewedProcess {
                         + stub.entries().keySet());
             }
             return new SkewedProcess(process, range, mapped, stub, end, jumps);
-        } catch (IllegalArgumentException unreadable) {
-            throw new IOException(process + ": " + unreadable.getMessage(), unreadable);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(process + ": " + e.getMessage(), e);
         }
     }
 
@@ -112,20 +112,20 @@ final class SkewedProcess {
 
     /** Returns the wall clock offset, as read back from the memory of the process. */
     Duration offset() throws IOException {
-        Optional<ClockParameters> parameters = parametersThere();
-        return parameters.isEmpty() ? Duration.ZERO : parameters.get().wall().ahead(wallNow());
+        Optional<ClockParameters> parameters = readParameters();
+        return parameters.isEmpty() ? Duration.ZERO : parameters.get().wall().offsetAt(wallNow());
     }
 
     /** Returns the monotonic clock offset, as read back from the memory of the process. */
     Duration monotonicOffset() throws IOException {
-        Optional<ClockParameters> parameters = parametersThere();
+        Optional<ClockParameters> parameters = readParameters();
         return parameters.isEmpty()
                 ? Duration.ZERO
-                : parameters.get().monotonic().ahead(monotonicNow());
+                : parameters.get().monotonic().offsetAt(monotonicNow());
     }
 
     /** Reads the stub's parameters from the process. Returns empty if any function does not jump to the stub. */
-    private Optional<ClockParameters> parametersThere() throws IOException {
+    private Optional<ClockParameters> readParameters() throws IOException {
         byte[] current = process.read(range.start(), original.length);
         for (Map.Entry<Integer, byte[]> jump : jumps.entrySet()) {
             int from = jump.getKey();
@@ -139,21 +139,21 @@ final class SkewedProcess {
     }
 
     private void whileOutsideTheVdso(Change change) throws IOException {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             try (TargetProcess.Stopped stopped = process.stop()) {
                 if (stopped.programCounters().stream().noneMatch(range::contains)) {
-                    change.make();
+                    change.apply();
                     return;
                 }
             }
             // Back off: on a busy machine the thread must be scheduled before it can leave the vDSO.
-            LocalProcess.pause(i);
+            LocalProcess.sleep(i);
         }
-        throw new IOException("a thread of " + process + " was inside the vDSO in all " + TRIES + " attempts");
+        throw new IOException("a thread of " + process + " was inside the vDSO in all " + MAX_ATTEMPTS + " attempts");
     }
 
     private long monotonicNow() {
-        return System.nanoTime() + monotonicLead;
+        return System.nanoTime() + monotonicClockOffset;
     }
 
     private static long wallNow() {
@@ -163,6 +163,6 @@ final class SkewedProcess {
 
     @FunctionalInterface
     private interface Change {
-        void make() throws IOException;
+        void apply() throws IOException;
     }
 }

@@ -12,7 +12,7 @@ public interface TargetProcess {
      * Returns how many nanoseconds the monotonic clock of the process's machine is ahead of {@link System#nanoTime()}.
      * Drift is computed on that clock.
      */
-    default long monotonicLead() throws IOException {
+    default long monotonicClockOffset() throws IOException {
         return 0;
     }
 

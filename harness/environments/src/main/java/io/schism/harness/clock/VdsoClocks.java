@@ -20,45 +20,45 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VdsoClocks implements ClockControl {
     private final Function<Node, Optional<TargetProcess>> processes;
-    private final BiConsumer<Node, Runnable> undisturbed;
+    private final BiConsumer<Node, Runnable> withNodeLock;
     private final Supplier<Optional<String>> refusal;
     private final Optional<String> monotonicRefusal;
     private final Map<Node, State> states = new ConcurrentHashMap<>();
-    private final Map<Node, SkewedProcess> looked = new ConcurrentHashMap<>();
+    private final Map<Node, SkewedProcess> preparedProcesses = new ConcurrentHashMap<>();
 
     /**
      * Creates the clock control for the processes of an environment.
      *
      * @param processes returns the current process of a node, or empty if the node is down
-     * @param undisturbed runs an action while no other thread can signal or start the node's process; must be reentrant
+     * @param withNodeLock runs an action while no other thread can signal or start the node's process; must be reentrant
      * @param refusal returns why this machine does not support clock faults, or empty; called lazily; see
      *     {@link VdsoProbe}
      * @param monotonicRefusal why the monotonic clock of this system must not be skewed, or empty
      */
     public VdsoClocks(
             Function<Node, Optional<TargetProcess>> processes,
-            BiConsumer<Node, Runnable> undisturbed,
+            BiConsumer<Node, Runnable> withNodeLock,
             Supplier<Optional<String>> refusal,
             Optional<String> monotonicRefusal) {
         this.processes = processes;
-        this.undisturbed = undisturbed;
+        this.withNodeLock = withNodeLock;
         this.refusal = refusal;
         this.monotonicRefusal = monotonicRefusal;
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return refusal.get();
     }
 
     @Override
-    public Optional<String> monotonicRefusal() {
+    public Optional<String> monotonicUnsupportedReason() {
         return monotonicRefusal;
     }
 
     @Override
     public void skew(Node node, Skew wall, Skew monotonic) {
-        undisturbed.accept(node, () -> {
+        withNodeLock.accept(node, () -> {
             State state = states.computeIfAbsent(node, name -> new State());
             state.wall = wall;
             state.monotonic = monotonic;
@@ -68,14 +68,14 @@ public final class VdsoClocks implements ClockControl {
 
     @Override
     public void reset(Node node) {
-        undisturbed.accept(node, () -> restore(node));
+        withNodeLock.accept(node, () -> restore(node));
     }
 
     private void restore(Node node) {
         State state = states.get(node);
         SkewedProcess skewed = state == null ? null : state.process;
         if (skewed != null && processes.apply(node).isPresent()) {
-            guarded(node, "reset the clock of", skewed::restore);
+            wrapFailure(node, "reset the clock of", skewed::restore);
         }
         // Remove the state only after the reset has succeeded, so that a failed reset can be retried.
         states.remove(node);
@@ -93,18 +93,19 @@ public final class VdsoClocks implements ClockControl {
 
     /** Reads the vDSO of a node's process in advance, so that a later skew is applied faster. */
     public void prepare(Node node) {
-        undisturbed.accept(node, () -> {
+        withNodeLock.accept(node, () -> {
             Optional<TargetProcess> process = processes.apply(node);
             if (process.isPresent()) {
-                guarded(node, "read the memory of", () -> looked.put(node, SkewedProcess.of(process.get())));
+                wrapFailure(
+                        node, "read the memory of", () -> preparedProcesses.put(node, SkewedProcess.of(process.get())));
             }
         });
     }
 
     /** Applies the active skew, if any, to the node's new process. Drift restarts from zero. */
     public void started(Node node) {
-        undisturbed.accept(node, () -> {
-            looked.remove(node);
+        withNodeLock.accept(node, () -> {
+            preparedProcesses.remove(node);
             State state = states.get(node);
             if (state != null) {
                 state.process = null;
@@ -113,15 +114,15 @@ public final class VdsoClocks implements ClockControl {
         });
     }
 
-    private Duration readBack(Node node, Reading reading) {
+    private Duration readBack(Node node, OffsetReader reading) {
         State state = states.get(node);
         if (state == null || state.process == null) {
             return Duration.ZERO;
         }
         SkewedProcess skewed = state.process;
-        Duration[] answer = {Duration.ZERO};
-        guarded(node, "read back the clock of", () -> answer[0] = reading.of(skewed));
-        return answer[0];
+        Duration[] result = {Duration.ZERO};
+        wrapFailure(node, "read back the clock of", () -> result[0] = reading.of(skewed));
+        return result[0];
     }
 
     private void apply(Node node, State state) {
@@ -130,11 +131,11 @@ public final class VdsoClocks implements ClockControl {
             state.process = null;
             return; // started() applies the skew
         }
-        guarded(node, "skew the clock of", () -> {
+        wrapFailure(node, "skew the clock of", () -> {
             try {
                 SkewedProcess skewed = state.process;
                 if (skewed == null) {
-                    SkewedProcess prepared = looked.remove(node);
+                    SkewedProcess prepared = preparedProcesses.remove(node);
                     skewed = prepared != null && prepared.current() ? prepared : SkewedProcess.of(process.get());
                     state.process = skewed;
                 }
@@ -148,21 +149,21 @@ public final class VdsoClocks implements ClockControl {
         });
     }
 
-    private static void guarded(Node node, String what, Step step) {
+    private static void wrapFailure(Node node, String action, Step step) {
         try {
-            step.take();
+            step.run();
         } catch (IOException e) {
-            throw new FaultException("could not " + what + " " + node + ": " + e.getMessage(), e);
+            throw new FaultException("could not " + action + " " + node + ": " + e.getMessage(), e);
         }
     }
 
     @FunctionalInterface
     private interface Step {
-        void take() throws IOException;
+        void run() throws IOException;
     }
 
     @FunctionalInterface
-    private interface Reading {
+    private interface OffsetReader {
         Duration of(SkewedProcess process) throws IOException;
     }
 

@@ -40,8 +40,8 @@ final class VdsoImage {
                 throw new IllegalArgumentException("the vDSO is not a 64-bit little-endian ELF image");
             }
             return sections(elf);
-        } catch (IndexOutOfBoundsException | BufferUnderflowException cut) {
-            throw new IllegalArgumentException("the vDSO is truncated or corrupt", cut);
+        } catch (IndexOutOfBoundsException | BufferUnderflowException e) {
+            throw new IllegalArgumentException("the vDSO is truncated or corrupt", e);
         }
     }
 

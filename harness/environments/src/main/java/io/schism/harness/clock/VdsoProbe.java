@@ -15,7 +15,7 @@ public final class VdsoProbe {
     /**
      * Returns why the clock of a local process cannot be skewed, with a hint, or empty if it can. Takes about 50 ms.
      */
-    public static Optional<String> refusal() {
+    public static Optional<String> unsupportedReason() {
         String system = System.getProperty("os.name", "");
         if (!system.toLowerCase(Locale.ROOT).startsWith("linux")) {
             return Optional.of("clock faults patch the vDSO, which requires Linux, but this machine runs " + system
@@ -28,7 +28,7 @@ public final class VdsoProbe {
             return Optional.of("could not start a probe process for clock faults: " + e.getMessage());
         }
         try {
-            return refusal(new LocalProcess(child.pid()));
+            return unsupportedReason(new LocalProcess(child.pid()));
         } finally {
             child.destroyForcibly();
         }
@@ -38,7 +38,7 @@ public final class VdsoProbe {
      * Returns why the clock of the given process cannot be skewed, with a hint, or empty if it can. Restores the true
      * time afterwards.
      */
-    public static Optional<String> refusal(TargetProcess process) {
+    public static Optional<String> unsupportedReason(TargetProcess process) {
         try {
             SkewedProcess skewed = SkewedProcess.of(process);
             skewed.skew(HOUR_AHEAD, Skew.NONE);

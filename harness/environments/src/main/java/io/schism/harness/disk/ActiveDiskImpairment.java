@@ -13,10 +13,10 @@ abstract class ActiveDiskImpairment {
      * How often a delayed operation checks whether its caller was killed. The caller cannot exit until the operation
      * returns.
      */
-    private static final long LOOK_MILLIS = 20;
+    private static final long KILL_POLL_MILLIS = 20;
 
     private final AtomicLong affected = new AtomicLong();
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch healed = new CountDownLatch(1);
 
     static ActiveDiskImpairment of(DiskImpairment impairment) {
         if (impairment instanceof DiskImpairment.Full) {
@@ -28,7 +28,7 @@ abstract class ActiveDiskImpairment {
         if (impairment instanceof DiskImpairment.SlowSync slow) {
             return new SlowSync(slow.delay().toNanos(), false);
         }
-        if (impairment instanceof DiskImpairment.SlowState slow) {
+        if (impairment instanceof DiskImpairment.SlowDbSync slow) {
             return new SlowSync(slow.delay().toNanos(), true);
         }
         if (impairment instanceof DiskImpairment.Throttled throttled) {
@@ -80,10 +80,10 @@ abstract class ActiveDiskImpairment {
     }
 
     void end() {
-        over.countDown();
+        healed.countDown();
     }
 
-    final void hit() {
+    final void countAffected() {
         affected.incrementAndGet();
     }
 
@@ -92,8 +92,9 @@ abstract class ActiveDiskImpairment {
         long begin = System.nanoTime();
         try {
             while (System.nanoTime() - begin < nanos) {
-                long left = nanos - (System.nanoTime() - begin);
-                if (over.await(Math.min(left, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)), TimeUnit.NANOSECONDS)) {
+                long remaining = nanos - (System.nanoTime() - begin);
+                if (healed.await(
+                        Math.min(remaining, TimeUnit.MILLISECONDS.toNanos(KILL_POLL_MILLIS)), TimeUnit.NANOSECONDS)) {
                     return;
                 }
                 if (caller.killed()) {
@@ -116,7 +117,7 @@ abstract class ActiveDiskImpairment {
         @Override
         void admit(Operation operation, Caller caller) throws RefusedException {
             if (reason == Reason.READ_ONLY ? operation.changes() : operation.takesSpace()) {
-                hit();
+                countAffected();
                 throw new RefusedException(reason);
             }
         }
@@ -139,7 +140,7 @@ abstract class ActiveDiskImpairment {
         @Override
         void admit(Operation operation, Caller caller) throws RefusedException {
             if (operation == Operation.SYNC_STATE || (operation == Operation.SYNC && !stateOnly)) {
-                hit();
+                countAffected();
                 delay(nanos, caller);
             }
         }
@@ -154,7 +155,7 @@ abstract class ActiveDiskImpairment {
     /** Assigns each write a time slot. Unused slots do not accumulate. */
     private static final class Throttled extends ActiveDiskImpairment {
         private final long slot;
-        private final AtomicLong free = new AtomicLong(System.nanoTime());
+        private final AtomicLong nextFreeSlot = new AtomicLong(System.nanoTime());
 
         Throttled(int writesPerSecond) {
             slot = TimeUnit.SECONDS.toNanos(1) / writesPerSecond;
@@ -166,10 +167,10 @@ abstract class ActiveDiskImpairment {
                 return;
             }
             long now = System.nanoTime();
-            long mine = free.updateAndGet(next -> (next - now > 0 ? next : now) + slot) - slot;
-            if (mine - now > 0) {
-                hit();
-                delay(mine - now, caller);
+            long slotStart = nextFreeSlot.updateAndGet(next -> (next - now > 0 ? next : now) + slot) - slot;
+            if (slotStart - now > 0) {
+                countAffected();
+                delay(slotStart - now, caller);
             }
         }
     }
@@ -177,7 +178,7 @@ abstract class ActiveDiskImpairment {
     private static final class Hung extends ActiveDiskImpairment {
         @Override
         void admit(Operation operation, Caller caller) throws RefusedException {
-            hit();
+            countAffected();
             delay(Long.MAX_VALUE, caller);
         }
 

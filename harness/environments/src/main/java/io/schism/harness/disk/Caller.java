@@ -31,7 +31,7 @@ interface Caller {
                     .lines()
                     .filter(line -> line.startsWith("SigPnd:"))
                     .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & KILL) != 0);
-        } catch (IOException gone) {
+        } catch (IOException e) {
             return true;
         }
     }

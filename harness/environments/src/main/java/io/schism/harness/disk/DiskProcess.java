@@ -14,7 +14,7 @@ import java.util.List;
  * even after {@code kill -9}. Thread-safe; commands run one at a time.
  */
 final class DiskProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     /** Ignores terminal signals, so that Ctrl-C does not unmount the disks before the nodes have stopped. */
     private static final String SCRIPT = "trap '' INT HUP TERM QUIT TSTP; exec \"$@\"";
 
@@ -55,7 +55,7 @@ final class DiskProcess implements AutoCloseable {
             throw new FaultException("cannot start the disk server: " + e.getMessage(), e);
         }
         try {
-            answer("ready");
+            readResponse("ready");
         } catch (FaultException e) {
             close();
             throw e;
@@ -68,25 +68,25 @@ final class DiskProcess implements AutoCloseable {
      * @return the number in the response
      * @throws FaultException if the command failed
      */
-    synchronized long order(String line) {
+    synchronized long execute(String line) {
         try {
             process.send(line);
         } catch (IOException e) {
             throw new FaultException("the disk server has exited; see nodes/disks.log in the run directory", e);
         }
-        return Long.parseLong(answer("ok").strip());
+        return Long.parseLong(readResponse("ok").strip());
     }
 
-    private String answer(String good) {
+    private String readResponse(String expectedPrefix) {
         try {
             String line = process.receive();
             if (line == null) {
                 throw new FaultException("the disk server has exited; see nodes/disks.log in the run directory");
             }
-            if (!line.startsWith(good)) {
+            if (!line.startsWith(expectedPrefix)) {
                 throw new FaultException(line.startsWith("failed ") ? line.substring("failed ".length()) : line);
             }
-            return line.substring(good.length());
+            return line.substring(expectedPrefix.length());
         } catch (IOException e) {
             throw new FaultException("the disk server does not respond: " + e.getMessage(), e);
         }
@@ -95,6 +95,6 @@ final class DiskProcess implements AutoCloseable {
     /** Stops the process, which first heals and unmounts the disks. */
     @Override
     public void close() {
-        process.end(PATIENCE);
+        process.stop(EXIT_TIMEOUT);
     }
 }

@@ -35,10 +35,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class DiskServer {
     /** The argument that restricts the disks to processes of the same user. */
-    public static final String OWN = "own";
+    public static final String OWNER_ONLY = "own";
 
     /** The argument that also admits processes of other users, subject to file permissions. */
-    public static final String STRANGERS = "strangers";
+    public static final String ALLOW_OTHER = "strangers";
 
     /**
      * The interval at which Linux looks for dirty data to write back. Here it is also the age at which data is written
@@ -49,7 +49,7 @@ public final class DiskServer {
     /**
      * A generous limit that only prevents hangs: on a busy machine, a new JVM needs many seconds for its first mount.
      */
-    private static final long MOUNT_SECONDS = 120;
+    private static final long MOUNT_TIMEOUT_SECONDS = 120;
 
     private final Map<String, Volume> volumes = new LinkedHashMap<>();
 
@@ -60,10 +60,14 @@ public final class DiskServer {
         DiskServer server = new DiskServer();
         Map<Path, VolumeFileSystem> mounts = new LinkedHashMap<>();
         try (FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
-            say(out, server.mount(arguments, mounts).map(why -> "failed " + why).orElse("ready"));
-            BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-            for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-                say(out, server.answer(line));
+            writeLine(
+                    out,
+                    server.mount(arguments, mounts)
+                            .map(reason -> "failed " + reason)
+                            .orElse("ready"));
+            BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+                writeLine(out, server.handle(line));
             }
         } finally {
             // Also runs when the harness has died and writing a response fails.
@@ -74,15 +78,16 @@ public final class DiskServer {
         Runtime.getRuntime().halt(0);
     }
 
-    private static void say(FileOutputStream out, String line) throws IOException {
+    private static void writeLine(FileOutputStream out, String line) throws IOException {
         out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
     }
 
     /** Mounts all disks. Returns the reason for a failure, or empty on success. */
     private Optional<String> mount(String[] arguments, Map<Path, VolumeFileSystem> mounts) {
-        ScheduledExecutorService kernel = Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
-        String[] options = options(arguments[0].equals(STRANGERS));
+        ScheduledExecutorService writeBackTimer =
+                Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
+        String[] options = options(arguments[0].equals(ALLOW_OTHER));
         for (int i = 1; i + 2 < arguments.length; i += 3) {
             Volume volume = new Volume(Path.of(arguments[i + 1]));
             Path point = Path.of(arguments[i + 2]);
@@ -92,23 +97,23 @@ public final class DiskServer {
                 mounts.put(point, files);
                 Thread loop = DaemonThread.of("schism-disk", () -> files.mount(point, true, false, options));
                 loop.start();
-                if (!mounted(files, loop)) {
+                if (!awaitMounted(files, loop)) {
                     return Optional.of(
                             loop.isAlive()
-                                    ? "the mount did not complete within " + MOUNT_SECONDS + " s"
+                                    ? "the mount did not complete within " + MOUNT_TIMEOUT_SECONDS + " s"
                                     : "the kernel denied the mount");
                 }
             } catch (UnsatisfiedLinkError missing) {
                 return Optional.of("libfuse.so.2 is not installed");
             }
-            var unused = kernel.scheduleWithFixedDelay(
+            var unused = writeBackTimer.scheduleWithFixedDelay(
                     volume::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
         }
         return Optional.empty();
     }
 
-    private static boolean mounted(VolumeFileSystem files, Thread loop) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MOUNT_SECONDS);
+    private static boolean awaitMounted(VolumeFileSystem files, Thread loop) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MOUNT_TIMEOUT_SECONDS);
         try {
             while (!files.mountedLatch().await(10, TimeUnit.MILLISECONDS)) {
                 if (!loop.isAlive() || System.nanoTime() > deadline) {
@@ -127,14 +132,14 @@ public final class DiskServer {
      * writes changes file sizes. Containers run as other users and need {@code allow_other}. The kernel must then check
      * permissions too, because this server does all I/O with its own privileges.
      */
-    private static String[] options(boolean strangers) {
-        String others = strangers ? ",allow_other,default_permissions" : "";
+    private static String[] options(boolean allowOther) {
+        String others = allowOther ? ",allow_other,default_permissions" : "";
         return new String[] {
             "-o", "fsname=schism,subtype=schism,big_writes,attr_timeout=0,entry_timeout=0,negative_timeout=0" + others
         };
     }
 
-    private String answer(String line) {
+    private String handle(String line) {
         List<String> fields = List.of(line.split(" "));
         Volume volume = fields.size() < 2 ? null : volumes.get(fields.get(1));
         if (volume == null) {
@@ -161,12 +166,12 @@ public final class DiskServer {
      * Encodes an impairment for the {@code impair} command: its kind, then its delay in milliseconds, its writes per
      * second, or 0.
      */
-    static String words(DiskImpairment impairment) {
+    static String encode(DiskImpairment impairment) {
         long number = 0;
         if (impairment instanceof DiskImpairment.SlowSync slow) {
             number = slow.delay().toMillis();
         }
-        if (impairment instanceof DiskImpairment.SlowState slow) {
+        if (impairment instanceof DiskImpairment.SlowDbSync slow) {
             number = slow.delay().toMillis();
         }
         if (impairment instanceof DiskImpairment.Throttled throttled) {
@@ -179,7 +184,7 @@ public final class DiskServer {
         return switch (kind) {
             case "full" -> new DiskImpairment.Full();
             case "slow-fsync" -> new DiskImpairment.SlowSync(Duration.ofMillis(number));
-            case "slow-db-fsync" -> new DiskImpairment.SlowState(Duration.ofMillis(number));
+            case "slow-db-fsync" -> new DiskImpairment.SlowDbSync(Duration.ofMillis(number));
             case "hung" -> new DiskImpairment.Hung();
             case "throttled" -> new DiskImpairment.Throttled((int) number);
             case "read-only" -> new DiskImpairment.ReadOnly();

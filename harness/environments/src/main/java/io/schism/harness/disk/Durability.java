@@ -20,12 +20,12 @@ final class Durability {
     /** The pages that have been written. All other pages are holes. */
     private final BitSet blocks = new BitSet();
 
-    private final Map<Integer, byte[]> before = new HashMap<>();
+    private final Map<Integer, byte[]> durablePages = new HashMap<>();
     private long durableSize;
     private long size;
     private long unsynced;
-    /** Whether the file had unsynced changes at the last call of {@link #age}. */
-    private boolean old;
+    /** Whether the file had unsynced changes at the last call of {@link #writeBack}. */
+    private boolean dirtyAtLastWriteBack;
 
     /** Tracks an existing file whose content is entirely durable. */
     Durability(long size) {
@@ -38,7 +38,7 @@ final class Durability {
         int length = bytes.remaining();
         int end = pages(offset + length);
         for (int page = page(offset); page < end; page++) {
-            remember(file, page);
+            saveDurablePage(file, page);
         }
         long at = offset;
         while (bytes.hasRemaining()) {
@@ -51,49 +51,49 @@ final class Durability {
     }
 
     /** Changes the length of the file. Added space is a hole. */
-    synchronized void resize(FileChannel file, long wanted) throws IOException {
-        if (wanted > size) {
-            file.write(ByteBuffer.wrap(new byte[1]), wanted - 1);
-            size = wanted;
+    synchronized void resize(FileChannel file, long newSize) throws IOException {
+        if (newSize > size) {
+            file.write(ByteBuffer.wrap(new byte[1]), newSize - 1);
+            size = newSize;
             return;
         }
         int end = Math.min(pages(size), pages(durableSize));
-        for (int page = page(wanted); page < end; page++) {
-            remember(file, page);
+        for (int page = page(newSize); page < end; page++) {
+            saveDurablePage(file, page);
         }
-        file.truncate(wanted);
-        size = wanted;
-        blocks.clear(pages(wanted), Math.max(pages(wanted), blocks.length()));
+        file.truncate(newSize);
+        size = newSize;
+        blocks.clear(pages(newSize), Math.max(pages(newSize), blocks.length()));
     }
 
     /** Makes everything written so far durable. */
-    synchronized void settle() {
-        before.clear();
+    synchronized void markDurable() {
+        durablePages.clear();
         durableSize = size;
         unsynced = 0;
-        old = false;
+        dirtyAtLastWriteBack = false;
     }
 
     /** Simulates periodic write-back: makes the file durable if it has been dirty since the previous call. */
-    synchronized void age() {
-        if (old) {
-            settle();
+    synchronized void writeBack() {
+        if (dirtyAtLastWriteBack) {
+            markDurable();
         } else {
-            old = unsynced > 0 || size != durableSize;
+            dirtyAtLastWriteBack = unsynced > 0 || size != durableSize;
         }
     }
 
     /** Fsyncs the backing file and marks everything written so far as durable. */
-    synchronized void settle(FileChannel file, boolean dataOnly) throws IOException {
+    synchronized void markDurable(FileChannel file, boolean dataOnly) throws IOException {
         file.force(!dataOnly);
-        settle();
+        markDurable();
     }
 
     /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */
     synchronized long restore(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.setLength(durableSize);
-            for (Map.Entry<Integer, byte[]> entry : before.entrySet()) {
+            for (Map.Entry<Integer, byte[]> entry : durablePages.entrySet()) {
                 int page = entry.getKey();
                 long start = (long) page * PAGE;
                 byte[] content = entry.getValue();
@@ -105,24 +105,24 @@ final class Durability {
         blocks.clear(pages(durableSize), Math.max(pages(durableSize), blocks.length()));
         long lost = unsynced;
         size = durableSize;
-        before.clear();
+        durablePages.clear();
         unsynced = 0;
-        old = false;
+        dirtyAtLastWriteBack = false;
         return lost;
     }
 
-    private void remember(FileChannel file, int page) throws IOException {
+    private void saveDurablePage(FileChannel file, int page) throws IOException {
         long start = (long) page * PAGE;
-        if (start >= durableSize || before.containsKey(page)) {
+        if (start >= durableSize || durablePages.containsKey(page)) {
             return;
         }
         if (!blocks.get(page)) {
-            before.put(page, HOLE);
+            durablePages.put(page, HOLE);
             return;
         }
         ByteBuffer content = ByteBuffer.allocate((int) Math.min(PAGE, durableSize - start));
         while (content.hasRemaining() && file.read(content, start + content.position()) > 0) {}
-        before.put(page, content.array());
+        durablePages.put(page, content.array());
     }
 
     private static int page(long offset) {

@@ -13,9 +13,9 @@ public final class FuseMounts {
     /** The file system type in {@code /proc/self/mounts}. */
     private static final String TYPE = "fuse.schism";
 
-    private static final Path SETTINGS = Path.of("/etc/fuse.conf");
+    private static final Path FUSE_CONF = Path.of("/etc/fuse.conf");
     /** A generous limit that only prevents hangs. */
-    private static final long PROGRAM_SECONDS = 60;
+    private static final long UNMOUNT_TIMEOUT_SECONDS = 60;
 
     private FuseMounts() {}
 
@@ -59,7 +59,8 @@ public final class FuseMounts {
 
     private static void run(String script, Path mount) {
         try {
-            var unused = Subprocess.run(Duration.ofSeconds(PROGRAM_SECONDS), "sh", "-c", script, mount.toString());
+            var unused =
+                    Subprocess.run(Duration.ofSeconds(UNMOUNT_TIMEOUT_SECONDS), "sh", "-c", script, mount.toString());
         } catch (IOException failed) {
             return; // the caller tries the next program
         }
@@ -69,19 +70,19 @@ public final class FuseMounts {
      * Returns whether {@code allow_other} is permitted: always for root, otherwise only if {@code /etc/fuse.conf}
      * enables it.
      */
-    static boolean othersMayLook() {
-        if (root()) {
+    static boolean allowOtherPermitted() {
+        if (isRoot()) {
             return true;
         }
         try {
-            return Files.readAllLines(SETTINGS).stream()
+            return Files.readAllLines(FUSE_CONF).stream()
                     .anyMatch(line -> line.strip().equals("user_allow_other"));
         } catch (IOException absent) {
             return false;
         }
     }
 
-    private static boolean root() {
+    private static boolean isRoot() {
         try {
             return ((Number) Files.getAttribute(Path.of("/proc/self"), "unix:uid")).intValue() == 0;
         } catch (IOException | UnsupportedOperationException notLinux) {

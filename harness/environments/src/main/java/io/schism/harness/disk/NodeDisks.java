@@ -25,28 +25,28 @@ import org.jspecify.annotations.Nullable;
 public final class NodeDisks implements DiskControl, AutoCloseable {
     private static final Path DEVICE = Path.of("/dev/fuse");
 
-    private final Map<Node, Path> stored;
+    private final Map<Node, Path> backingDirectories;
     private final Map<Node, Path> mounts;
     private final @Nullable DiskProcess process;
-    private final Optional<String> mountRefusal;
+    private final Optional<String> mountUnsupportedReason;
     private final Optional<String> refusal;
     private volatile DataFiles files = DataFiles.UNKNOWN;
 
     private NodeDisks(
-            Map<Node, Path> stored,
+            Map<Node, Path> backingDirectories,
             Map<Node, Path> mounts,
             @Nullable DiskProcess process,
-            Optional<String> mountRefusal,
+            Optional<String> mountUnsupportedReason,
             Optional<String> refusal) {
-        this.stored = stored;
+        this.backingDirectories = backingDirectories;
         this.mounts = mounts;
         this.process = process;
-        this.mountRefusal = mountRefusal;
+        this.mountUnsupportedReason = mountUnsupportedReason;
         this.refusal = refusal;
     }
 
     /** Returns an instance that reports disk faults and file corruption as unsupported for the given reason. */
-    public static NodeDisks refused(String reason) {
+    public static NodeDisks unsupported(String reason) {
         return new NodeDisks(Map.of(), Map.of(), null, Optional.of(reason), Optional.of(reason));
     }
 
@@ -55,49 +55,49 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      *
      * @param nodes the cluster members
      * @param run the run directory; data is stored in {@code data/} and disks are mounted in {@code disks/}
-     * @param strangers whether processes of other users, such as those in containers, need access
+     * @param allowOther whether processes of other users, such as those in containers, need access
      */
-    public static NodeDisks create(List<Node> nodes, Path run, boolean strangers) {
-        Map<Node, Path> stored = new LinkedHashMap<>();
+    public static NodeDisks create(List<Node> nodes, Path run, boolean allowOther) {
+        Map<Node, Path> backingDirectories = new LinkedHashMap<>();
         Map<Node, Path> mounts = new LinkedHashMap<>();
-        List<String> arguments = new ArrayList<>(List.of(strangers ? DiskServer.STRANGERS : DiskServer.OWN));
+        List<String> arguments = new ArrayList<>(List.of(allowOther ? DiskServer.ALLOW_OTHER : DiskServer.OWNER_ONLY));
         try {
             for (Node node : nodes) {
                 Path data = Files.createDirectories(
                         run.resolve("data").resolve(node.name()).toAbsolutePath());
                 Path mount = Files.createDirectories(
                         run.resolve("disks").resolve(node.name()).toAbsolutePath());
-                stored.put(node, data);
+                backingDirectories.put(node, data);
                 mounts.put(node, mount);
                 arguments.addAll(List.of(node.name(), data.toString(), mount.toString()));
             }
         } catch (IOException e) {
-            return refused("cannot create the data directories (" + e + "); choose another --runs directory");
+            return unsupported("cannot create the data directories (" + e + "); choose another --runs directory");
         }
-        Optional<String> impossible = impossible(strangers);
-        if (impossible.isEmpty()) {
+        Optional<String> mountProblem = mountProblem(allowOther);
+        if (mountProblem.isEmpty()) {
             try {
                 Path log = Files.createDirectories(run.resolve("nodes")).resolve("disks.log");
                 DiskProcess process = new DiskProcess(arguments, log);
-                return new NodeDisks(stored, mounts, process, Optional.empty(), Optional.empty());
+                return new NodeDisks(backingDirectories, mounts, process, Optional.empty(), Optional.empty());
             } catch (FaultException | IOException e) {
-                impossible = Optional.of("cannot mount a disk (" + e.getMessage()
+                mountProblem = Optional.of("cannot mount a disk (" + e.getMessage()
                         + "); install libfuse2, and run as root or install fusermount"
                         + " (Debian: apt-get install libfuse2 fuse3)");
             }
         }
-        NodeDisks without = new NodeDisks(stored, Map.of(), null, impossible, Optional.empty());
+        NodeDisks unmounted = new NodeDisks(backingDirectories, Map.of(), null, mountProblem, Optional.empty());
         removeMountPoints(mounts);
-        return without;
+        return unmounted;
     }
 
-    private static Optional<String> impossible(boolean strangers) {
+    private static Optional<String> mountProblem(boolean allowOther) {
         if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
             return Optional.of(
                     "cannot mount a disk (" + DEVICE + " is missing or not accessible); load the fuse kernel module,"
                             + " or start Schism's container with --device /dev/fuse --cap-add SYS_ADMIN");
         }
-        if (strangers && !FuseMounts.othersMayLook()) {
+        if (allowOther && !FuseMounts.allowOtherPermitted()) {
             return Optional.of("containers cannot access this user's FUSE mounts; run as root, or add the line"
                     + " user_allow_other to /etc/fuse.conf");
         }
@@ -109,21 +109,22 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      * Empty if neither disk faults nor file corruption are supported.
      */
     public Optional<Path> data(Node node) {
-        return Optional.ofNullable(mounts.getOrDefault(node, stored.get(node))).filter(path -> refusal.isEmpty());
+        return Optional.ofNullable(mounts.getOrDefault(node, backingDirectories.get(node)))
+                .filter(path -> refusal.isEmpty());
     }
 
     /** Sets the patterns of the log and snapshot files, once the system is known. */
-    public void files(DataFiles known) {
-        files = known;
+    public void files(DataFiles dataFiles) {
+        files = dataFiles;
     }
 
     @Override
-    public Optional<String> refusal(DiskImpairment impairment) {
-        return mountRefusal;
+    public Optional<String> unsupportedReason(DiskImpairment impairment) {
+        return mountUnsupportedReason;
     }
 
     @Override
-    public Optional<String> refusal(Damage damage) {
+    public Optional<String> unsupportedReason(Damage damage) {
         return refusal.isPresent() || !files.of(damage.part()).isEmpty()
                 ? refusal
                 : Optional.of("the system does not declare which files are its "
@@ -132,34 +133,34 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     }
 
     @Override
-    public Optional<String> lossRefusal() {
-        return mountRefusal;
+    public Optional<String> lossUnsupportedReason() {
+        return mountUnsupportedReason;
     }
 
     @Override
-    public Impaired impair(Node node, DiskImpairment impairment) {
-        return new InForce(node, order("impair " + node + " " + DiskServer.words(impairment)));
+    public ActiveDiskImpairment impair(Node node, DiskImpairment impairment) {
+        return new ImpairmentHandle(node, execute("impair " + node + " " + DiskServer.encode(impairment)));
     }
 
     @Override
-    public Damage.Done damage(Node node, Damage damage, long seed) {
-        Path directory = stored.get(node);
+    public Damage.Result damage(Node node, Damage damage, long seed) {
+        Path directory = backingDirectories.get(node);
         if (directory == null) {
             throw new FaultException(node + " has no disk in this run");
         }
-        return DataDamage.inflict(directory, files, damage, seed);
+        return FileCorruption.corrupt(directory, files, damage, seed);
     }
 
     @Override
     public long loseUnsynced(Node node) {
-        return order("lose " + node);
+        return execute("lose " + node);
     }
 
-    private long order(String line) {
+    private long execute(String line) {
         if (process == null) {
-            throw new FaultException(mountRefusal.orElse("there are no disks in this run"));
+            throw new FaultException(mountUnsupportedReason.orElse("there are no disks in this run"));
         }
-        return process.order(line);
+        return process.execute(line);
     }
 
     /** Unmounts all disks and keeps their data. */
@@ -178,7 +179,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      */
     public void discard() {
         close();
-        for (Path directory : stored.values()) {
+        for (Path directory : backingDirectories.values()) {
             try {
                 DirectoryTree.remove(directory);
                 deleteIfEmpty(Objects.requireNonNull(directory.getParent()));
@@ -189,17 +190,17 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     }
 
     private static void removeMountPoints(Map<Node, Path> mounts) {
-        List<String> left = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         for (Path mount : mounts.values()) {
             if (!FuseMounts.detach(mount)) {
-                left.add(mount + " is still mounted; run umount -l " + mount);
+                errors.add(mount + " is still mounted; run umount -l " + mount);
                 continue;
             }
             deleteIfEmpty(mount);
             deleteIfEmpty(Objects.requireNonNull(mount.getParent()));
         }
-        if (!left.isEmpty()) {
-            throw new FaultException(String.join("; ", left));
+        if (!errors.isEmpty()) {
+            throw new FaultException(String.join("; ", errors));
         }
     }
 
@@ -211,30 +212,30 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         }
     }
 
-    private final class InForce implements Impaired {
+    private final class ImpairmentHandle implements ActiveDiskImpairment {
         private final Node node;
-        private final long number;
-        private long seen;
-        private boolean over;
+        private final long id;
+        private long lastAffected;
+        private boolean healed;
 
-        InForce(Node node, long number) {
+        ImpairmentHandle(Node node, long id) {
             this.node = node;
-            this.number = number;
+            this.id = id;
         }
 
         @Override
         public synchronized long affected() {
-            if (!over) {
-                seen = order("affected " + node + " " + number);
+            if (!healed) {
+                lastAffected = execute("affected " + node + " " + id);
             }
-            return seen;
+            return lastAffected;
         }
 
         @Override
         public synchronized void close() {
-            if (!over) {
-                order("heal " + node + " " + number);
-                over = true;
+            if (!healed) {
+                execute("heal " + node + " " + id);
+                healed = true;
             }
         }
     }

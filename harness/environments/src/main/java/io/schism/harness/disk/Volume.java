@@ -42,13 +42,13 @@ final class Volume {
     private final Map<Long, Durability> durabilities = new ConcurrentHashMap<>();
     private final Map<Long, OpenFile> open = new ConcurrentHashMap<>();
     private final Map<Long, ActiveDiskImpairment> impairments = new ConcurrentHashMap<>();
-    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong ids = new AtomicLong();
     /**
      * Held shared by changes to single files and directories, and exclusively by power failures and write-back, which
      * affect all files. No file may appear or disappear during those, and the kernel deletes some files shortly after
      * the node that had them open was killed.
      */
-    private final ReadWriteLock moment = new ReentrantReadWriteLock();
+    private final ReadWriteLock volumeLock = new ReentrantReadWriteLock();
 
     /** Creates a disk backed by the given directory. */
     Volume(Path root) {
@@ -56,26 +56,26 @@ final class Volume {
     }
 
     /** Returns the backing file for a path on this disk. */
-    Path place(String path) {
+    Path backingPath(String path) {
         return root.resolve(path.substring(1));
     }
 
     /** Activates an impairment and returns its ID for {@link #affected} and {@link #heal}. */
-    long impair(DiskImpairment wanted) {
-        long number = numbers.incrementAndGet();
-        impairments.put(number, ActiveDiskImpairment.of(wanted));
-        return number;
+    long impair(DiskImpairment impairment) {
+        long id = ids.incrementAndGet();
+        impairments.put(id, ActiveDiskImpairment.of(impairment));
+        return id;
     }
 
     /** Returns how many operations the impairment has failed or delayed, or 0 once it is healed. */
-    long affected(long number) {
-        ActiveDiskImpairment impairment = impairments.get(number);
+    long affected(long id) {
+        ActiveDiskImpairment impairment = impairments.get(id);
         return impairment == null ? 0 : impairment.affected();
     }
 
     /** Heals an impairment and releases the operations that it blocks. Idempotent. */
-    void heal(long number) {
-        ActiveDiskImpairment impairment = impairments.remove(number);
+    void heal(long id) {
+        ActiveDiskImpairment impairment = impairments.remove(id);
         if (impairment != null) {
             impairment.end();
         }
@@ -96,17 +96,17 @@ final class Volume {
         if (!impairments.values().stream().allMatch(ActiveDiskImpairment::writesBack)) {
             return;
         }
-        moment.writeLock().lock();
+        volumeLock.writeLock().lock();
         try {
-            durabilities.values().forEach(Durability::age);
+            durabilities.values().forEach(Durability::writeBack);
         } finally {
-            moment.writeLock().unlock();
+            volumeLock.writeLock().unlock();
         }
     }
 
     /** Rolls all files back to their durable state and returns the number of bytes lost. */
     long loseUnsynced() throws IOException {
-        moment.writeLock().lock();
+        volumeLock.writeLock().lock();
         try (Stream<Path> files = Files.walk(root)) {
             long lost = 0;
             for (Path file : (Iterable<Path>) files::iterator) {
@@ -117,7 +117,7 @@ final class Volume {
             }
             return lost;
         } finally {
-            moment.writeLock().unlock();
+            volumeLock.writeLock().unlock();
         }
     }
 
@@ -126,7 +126,7 @@ final class Volume {
         if (writes) {
             admit(Operation.OPEN_TO_WRITE, caller);
         }
-        Path file = place(path);
+        Path file = backingPath(path);
         FileChannel channel = channel(file, writes, Set.of());
         return register(channel, durability(file, channel.size()), synchronous);
     }
@@ -134,21 +134,21 @@ final class Volume {
     /** Creates and opens an empty file and returns its handle. */
     long create(String path, int mode, boolean synchronous, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
-        moment.readLock().lock();
+        volumeLock.readLock().lock();
         try {
-            Path file = place(path);
+            Path file = backingPath(path);
             FileChannel channel = channel(file, true, Set.of(StandardOpenOption.CREATE));
             Files.setAttribute(file, "unix:mode", mode);
             Durability durability = new Durability(channel.size());
             durabilities.put(inode(file), durability);
             return register(channel, durability, synchronous);
         } finally {
-            moment.readLock().unlock();
+            volumeLock.readLock().unlock();
         }
     }
 
-    private static FileChannel channel(Path file, boolean writes, Set<OpenOption> more) throws IOException {
-        Set<OpenOption> options = new HashSet<>(more);
+    private static FileChannel channel(Path file, boolean writes, Set<OpenOption> extraOptions) throws IOException {
+        Set<OpenOption> options = new HashSet<>(extraOptions);
         options.add(StandardOpenOption.READ);
         if (writes) {
             options.add(StandardOpenOption.WRITE);
@@ -157,7 +157,7 @@ final class Volume {
     }
 
     private long register(FileChannel channel, Durability durability, boolean synchronous) {
-        long handle = numbers.incrementAndGet();
+        long handle = ids.incrementAndGet();
         open.put(handle, new OpenFile(channel, durability, synchronous));
         return handle;
     }
@@ -172,7 +172,7 @@ final class Volume {
 
     /** Fills the buffer from the given offset, stopping at the end of the file. */
     void read(long handle, ByteBuffer bytes, long offset, Caller caller) throws IOException {
-        OpenFile file = opened(handle);
+        OpenFile file = openFile(handle);
         admit(Operation.READ, caller);
         long at = offset;
         while (bytes.hasRemaining()) {
@@ -186,14 +186,14 @@ final class Volume {
 
     /** Writes the whole buffer at the given offset, or nothing. */
     int write(long handle, ByteBuffer bytes, long offset, Caller caller) throws IOException {
-        OpenFile file = opened(handle);
+        OpenFile file = openFile(handle);
         admit(Operation.WRITE, caller);
         int written;
-        moment.readLock().lock();
+        volumeLock.readLock().lock();
         try {
             written = file.durability().write(file.channel(), bytes, offset);
         } finally {
-            moment.readLock().unlock();
+            volumeLock.readLock().unlock();
         }
         if (file.synchronous()) {
             sync(handle, true, caller);
@@ -208,13 +208,13 @@ final class Volume {
 
     /** Syncs the file, presenting the call to impairments as {@link Operation#SYNC} or {@link Operation#SYNC_STATE}. */
     void sync(long handle, boolean dataOnly, Operation operation, Caller caller) throws IOException {
-        OpenFile file = opened(handle);
+        OpenFile file = openFile(handle);
         admit(operation, caller);
-        moment.readLock().lock();
+        volumeLock.readLock().lock();
         try {
-            file.durability().settle(file.channel(), dataOnly);
+            file.durability().markDurable(file.channel(), dataOnly);
         } finally {
-            moment.readLock().unlock();
+            volumeLock.readLock().unlock();
         }
     }
 
@@ -226,30 +226,30 @@ final class Volume {
     /** Changes the length of an open file. */
     void resize(long handle, long size, Caller caller) throws IOException {
         admit(Operation.CHANGE, caller);
-        resize(opened(handle), size);
+        resize(openFile(handle), size);
     }
 
     /** Changes the length of a file. */
     void resize(String path, long size, Caller caller) throws IOException {
         admit(Operation.CHANGE, caller);
-        Path file = place(path);
+        Path file = backingPath(path);
         try (FileChannel channel = channel(file, true, Set.of())) {
             resize(new OpenFile(channel, durability(file, channel.size()), false), size);
         }
     }
 
     private void resize(OpenFile file, long size) throws IOException {
-        moment.readLock().lock();
+        volumeLock.readLock().lock();
         try {
             file.durability().resize(file.channel(), size);
         } finally {
-            moment.readLock().unlock();
+            volumeLock.readLock().unlock();
         }
     }
 
     /** Preallocates space, growing the file to at least the given size. */
     void reserve(long handle, long size, Caller caller) throws IOException {
-        OpenFile file = opened(handle);
+        OpenFile file = openFile(handle);
         admit(Operation.CREATE, caller);
         if (size > file.channel().size()) {
             resize(file, size);
@@ -260,17 +260,17 @@ final class Volume {
     void createDirectory(String path, int mode, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
         change(() -> {
-            Files.createDirectory(place(path));
-            Files.setAttribute(place(path), "unix:mode", mode);
+            Files.createDirectory(backingPath(path));
+            Files.setAttribute(backingPath(path), "unix:mode", mode);
         });
     }
 
     /** Removes a file or an empty directory. */
     void remove(String path, Caller caller) throws IOException {
         admit(Operation.CHANGE, caller);
-        Path file = place(path);
+        Path file = backingPath(path);
         change(() -> {
-            forgetIfLast(file);
+            forgetIfLastLink(file);
             Files.delete(file);
         });
     }
@@ -278,50 +278,50 @@ final class Volume {
     /** Renames a file, replacing any existing target. */
     void rename(String from, String to, Caller caller) throws IOException {
         admit(Operation.CHANGE, caller);
-        Path target = place(to);
+        Path target = backingPath(to);
         change(() -> {
             if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-                forgetIfLast(target);
+                forgetIfLastLink(target);
             }
-            Files.move(place(from), target, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(backingPath(from), target, StandardCopyOption.ATOMIC_MOVE);
         });
     }
 
     /** Creates a hard link. */
     void link(String from, String to, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
-        change(() -> Files.createLink(place(to), place(from)));
+        change(() -> Files.createLink(backingPath(to), backingPath(from)));
     }
 
     /** Creates a symbolic link. */
     void symlink(String target, String path, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
-        change(() -> Files.createSymbolicLink(place(path), Path.of(target)));
+        change(() -> Files.createSymbolicLink(backingPath(path), Path.of(target)));
     }
 
     /** Sets an attribute of a file: {@code mode}, {@code uid}, {@code gid}, {@code lastModifiedTime}, … */
     void attribute(String path, String name, Object value, Caller caller) throws IOException {
         admit(Operation.CHANGE, caller);
-        Files.setAttribute(place(path), "unix:" + name, value, LinkOption.NOFOLLOW_LINKS);
+        Files.setAttribute(backingPath(path), "unix:" + name, value, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** A modification of a directory. */
     @FunctionalInterface
     private interface Change {
-        void make() throws IOException;
+        void apply() throws IOException;
     }
 
     private void change(Change change) throws IOException {
-        moment.readLock().lock();
+        volumeLock.readLock().lock();
         try {
-            change.make();
+            change.apply();
         } finally {
-            moment.readLock().unlock();
+            volumeLock.readLock().unlock();
         }
     }
 
     /** Drops a file's state when its last link is removed, because a new file may reuse the inode number. */
-    private void forgetIfLast(Path file) throws IOException {
+    private void forgetIfLastLink(Path file) throws IOException {
         if (((Number) Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS)).intValue() == 1) {
             durabilities.remove(inode(file));
         }
@@ -335,7 +335,7 @@ final class Volume {
         return ((Number) Files.getAttribute(file, INODE, LinkOption.NOFOLLOW_LINKS)).longValue();
     }
 
-    private OpenFile opened(long handle) throws IOException {
+    private OpenFile openFile(long handle) throws IOException {
         OpenFile file = open.get(handle);
         if (file == null) {
             throw new NoSuchFileException("handle " + handle);

@@ -63,13 +63,13 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     /** A file operation that returns a FUSE result code. */
     @FunctionalInterface
-    private interface Work {
+    private interface FileOperation {
         int run() throws IOException;
     }
 
-    private static int answer(Work work) {
+    private static int withErrno(FileOperation fileOperation) {
         try {
-            return work.run();
+            return fileOperation.run();
         } catch (RefusedException e) {
             return switch (e.reason()) {
                 case NO_SPACE -> -Errno.ENOSPC.intValue();
@@ -123,30 +123,31 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int getattr(String path, FileStat stat) {
-        return answer(() -> {
-            Map<String, Object> known = Files.readAttributes(volume.place(path), ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-            long size = number(known, "size");
-            stat.st_ino.set(number(known, "ino"));
-            stat.st_mode.set(number(known, "mode"));
-            stat.st_nlink.set(number(known, "nlink"));
-            stat.st_uid.set(number(known, "uid"));
-            stat.st_gid.set(number(known, "gid"));
+        return withErrno(() -> {
+            Map<String, Object> attributes =
+                    Files.readAttributes(volume.backingPath(path), ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+            long size = number(attributes, "size");
+            stat.st_ino.set(number(attributes, "ino"));
+            stat.st_mode.set(number(attributes, "mode"));
+            stat.st_nlink.set(number(attributes, "nlink"));
+            stat.st_uid.set(number(attributes, "uid"));
+            stat.st_gid.set(number(attributes, "gid"));
             stat.st_size.set(size);
             stat.st_blksize.set(4096);
             stat.st_blocks.set((size + 511) / 512);
-            set(stat.st_atim, time(known, "lastAccessTime"));
-            set(stat.st_mtim, time(known, "lastModifiedTime"));
-            set(stat.st_ctim, time(known, "ctime"));
+            set(stat.st_atim, time(attributes, "lastAccessTime"));
+            set(stat.st_mtim, time(attributes, "lastModifiedTime"));
+            set(stat.st_ctim, time(attributes, "ctime"));
             return 0;
         });
     }
 
-    private static long number(Map<String, Object> known, String name) {
-        return known.get(name) instanceof Number number ? number.longValue() : 0;
+    private static long number(Map<String, Object> attributes, String name) {
+        return attributes.get(name) instanceof Number number ? number.longValue() : 0;
     }
 
-    private static FileTime time(Map<String, Object> known, String name) {
-        return known.get(name) instanceof FileTime time ? time : FileTime.fromMillis(0);
+    private static FileTime time(Map<String, Object> attributes, String name) {
+        return attributes.get(name) instanceof FileTime time ? time : FileTime.fromMillis(0);
     }
 
     private static void set(Timespec target, FileTime time) {
@@ -157,12 +158,12 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int readdir(String path, Pointer buffer, FuseFillDir fill, long offset, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             fill.apply(buffer, ".", null, 0);
             fill.apply(buffer, "..", null, 0);
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume.place(path))) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume.backingPath(path))) {
                 for (Path entry : entries) {
-                    if (!removed(entry)) {
+                    if (!isDeletedWhileOpen(entry)) {
                         fill.apply(buffer, entry.getFileName().toString(), null, 0);
                     }
                 }
@@ -175,15 +176,15 @@ public final class VolumeFileSystem extends FuseStubFS {
      * Returns whether this file was deleted while open. libfuse renames such a file and deletes it on close, which the
      * kernel reports with a delay. etcd fails to start if it finds one in a directory that it has just emptied.
      */
-    private static boolean removed(Path entry) {
+    private static boolean isDeletedWhileOpen(Path entry) {
         return entry.getFileName().toString().startsWith(".fuse_hidden");
     }
 
     @Override
     public int readlink(String path, Pointer buffer, long size) {
-        return answer(() -> {
+        return withErrno(() -> {
             byte[] target =
-                    Files.readSymbolicLink(volume.place(path)).toString().getBytes(StandardCharsets.UTF_8);
+                    Files.readSymbolicLink(volume.backingPath(path)).toString().getBytes(StandardCharsets.UTF_8);
             int length = (int) Math.min(target.length, size - 1);
             buffer.put(0, target, 0, length);
             buffer.putByte(length, (byte) 0);
@@ -193,7 +194,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int open(String path, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             boolean writes = has(info, OpenFlags.O_WRONLY) || has(info, OpenFlags.O_RDWR);
             info.fh.set(volume.open(path, writes, synchronous(info), caller()));
             return 0;
@@ -202,7 +203,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int create(String path, long mode, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             info.fh.set(volume.create(path, (int) mode & PERMISSIONS, synchronous(info), caller()));
             return 0;
         });
@@ -210,7 +211,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int mknod(String path, long mode, long device) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.close(volume.create(path, (int) mode & PERMISSIONS, false, caller()));
             return 0;
         });
@@ -218,7 +219,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int release(String path, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.close(info.fh.longValue());
             return 0;
         });
@@ -226,7 +227,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int read(String path, Pointer buffer, long size, long offset, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             ByteBuffer bytes = ByteBuffer.allocate((int) size);
             volume.read(info.fh.longValue(), bytes, offset, caller());
             buffer.put(0, bytes.array(), 0, bytes.position());
@@ -236,7 +237,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int write(String path, Pointer buffer, long size, long offset, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             byte[] bytes = new byte[(int) size];
             buffer.get(0, bytes, 0, bytes.length);
             return volume.write(info.fh.longValue(), ByteBuffer.wrap(bytes), offset, caller());
@@ -245,7 +246,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int fsync(String path, int dataOnly, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             Operation operation = path.endsWith(".wal") ? Operation.SYNC : Operation.SYNC_STATE;
             volume.sync(info.fh.longValue(), dataOnly != 0, operation, caller());
             return 0;
@@ -254,7 +255,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int fsyncdir(String path, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.syncDirectory(caller());
             return 0;
         });
@@ -277,7 +278,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int truncate(String path, long size) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.resize(path, size, caller());
             return 0;
         });
@@ -285,7 +286,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int ftruncate(String path, long size, FuseFileInfo info) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.resize(info.fh.longValue(), size, caller());
             return 0;
         });
@@ -296,7 +297,7 @@ public final class VolumeFileSystem extends FuseStubFS {
         if (mode != 0 && mode != FALLOCATE_KEEP_SIZE) {
             return -Errno.EOPNOTSUPP.intValue();
         }
-        return answer(() -> {
+        return withErrno(() -> {
             volume.reserve(info.fh.longValue(), mode == 0 ? offset + length : 0, caller());
             return 0;
         });
@@ -304,7 +305,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int mkdir(String path, long mode) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.createDirectory(path, (int) mode & PERMISSIONS, caller());
             return 0;
         });
@@ -312,7 +313,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int unlink(String path) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.remove(path, caller());
             return 0;
         });
@@ -320,13 +321,13 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int rmdir(String path) {
-        return answer(() -> {
-            List<Path> rest = new ArrayList<>();
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume.place(path))) {
-                entries.forEach(rest::add);
+        return withErrno(() -> {
+            List<Path> remaining = new ArrayList<>();
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume.backingPath(path))) {
+                entries.forEach(remaining::add);
             }
-            if (rest.stream().allMatch(VolumeFileSystem::removed)) {
-                for (Path entry : rest) {
+            if (remaining.stream().allMatch(VolumeFileSystem::isDeletedWhileOpen)) {
+                for (Path entry : remaining) {
                     volume.remove(path + "/" + entry.getFileName(), caller());
                 }
             }
@@ -337,7 +338,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int rename(String from, String to) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.rename(from, to, caller());
             return 0;
         });
@@ -345,7 +346,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int link(String from, String to) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.link(from, to, caller());
             return 0;
         });
@@ -353,7 +354,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int symlink(String target, String path) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.symlink(target, path, caller());
             return 0;
         });
@@ -361,7 +362,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int chmod(String path, long mode) {
-        return answer(() -> {
+        return withErrno(() -> {
             volume.attribute(path, "mode", (int) mode & PERMISSIONS, caller());
             return 0;
         });
@@ -369,7 +370,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int chown(String path, long user, long group) {
-        return answer(() -> {
+        return withErrno(() -> {
             if ((int) user != -1) {
                 volume.attribute(path, "uid", (int) user, caller());
             }
@@ -382,7 +383,7 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int utimens(String path, Timespec[] times) {
-        return answer(() -> {
+        return withErrno(() -> {
             touch(path, "lastAccessTime", times[0]);
             touch(path, "lastModifiedTime", times[1]);
             return 0;
@@ -400,8 +401,8 @@ public final class VolumeFileSystem extends FuseStubFS {
 
     @Override
     public int statfs(String path, Statvfs stats) {
-        return answer(() -> {
-            FileStore store = Files.getFileStore(volume.place(path));
+        return withErrno(() -> {
+            FileStore store = Files.getFileStore(volume.backingPath(path));
             long block = 4096;
             stats.f_bsize.set(block);
             stats.f_frsize.set(block);

@@ -18,9 +18,9 @@ import java.util.function.Supplier;
  */
 public final class CpuLimits implements CpuControl {
     /** The scheduler period to which a {@link #quota} applies, in microseconds. */
-    public static final long PERIOD = 100_000;
+    public static final long PERIOD_MICROS = 100_000;
 
-    private static final long SMALLEST_QUOTA = 1_000;
+    private static final long MIN_QUOTA_MICROS = 1_000;
 
     private final Supplier<Throttle> throttle;
     private final Map<Node, List<Limit>> limits = new HashMap<>();
@@ -39,10 +39,10 @@ public final class CpuLimits implements CpuControl {
      */
     public interface Throttle {
         /** Returns why throttling is unsupported here, with a hint, or empty if it is supported. */
-        Optional<String> refusal();
+        Optional<String> unsupportedReason();
 
         /** Limits a node to the given number of cores, or removes its limit if {@code cores} is empty. */
-        void hold(Node node, OptionalDouble cores);
+        void applyLimit(Node node, OptionalDouble cores);
 
         /** Returns how many times the node has been throttled so far. */
         long throttled(Node node);
@@ -51,31 +51,31 @@ public final class CpuLimits implements CpuControl {
          * Returns the {@link #throttled} count as the baseline for a new limit, or empty if reading it is slow enough
          * to delay the fault.
          */
-        default OptionalLong throttledBefore(Node node) {
+        default OptionalLong baselineThrottleCount(Node node) {
             return OptionalLong.of(throttled(node));
         }
     }
 
-    /** Converts a number of cores to a scheduler quota, in microseconds of CPU time per {@link #PERIOD}. */
+    /** Converts a number of cores to a scheduler quota, in microseconds of CPU time per {@link #PERIOD_MICROS}. */
     public static long quota(double cores) {
-        return Math.max(SMALLEST_QUOTA, Math.round(cores * PERIOD));
+        return Math.max(MIN_QUOTA_MICROS, Math.round(cores * PERIOD_MICROS));
     }
 
     @Override
-    public Optional<String> refusal() {
-        return throttle.get().refusal();
+    public Optional<String> unsupportedReason() {
+        return throttle.get().unsupportedReason();
     }
 
     @Override
-    public synchronized Limited limit(Node node, double cores) {
-        Limit limit = new Limit(node, cores, throttle.get().throttledBefore(node));
+    public synchronized CpuLimit limit(Node node, double cores) {
+        Limit limit = new Limit(node, cores, throttle.get().baselineThrottleCount(node));
         List<Limit> before = limits.getOrDefault(node, List.of());
         List<Limit> after = new ArrayList<>(before);
         after.add(limit);
         try {
-            throttle.get().hold(node, tightest(after));
+            throttle.get().applyLimit(node, lowest(after));
         } catch (FaultException e) {
-            FaultException.undo(e, () -> throttle.get().hold(node, tightest(before)));
+            FaultException.rollBack(e, () -> throttle.get().applyLimit(node, lowest(before)));
             throw e;
         }
         limits.put(node, after);
@@ -83,27 +83,27 @@ public final class CpuLimits implements CpuControl {
     }
 
     /** Reapplies the limits of a node after a restart has cleared them. */
-    public synchronized void renew(Node node) {
+    public synchronized void reapply(Node node) {
         List<Limit> current = limits.getOrDefault(node, List.of());
         if (!current.isEmpty()) {
-            throttle.get().hold(node, tightest(current));
+            throttle.get().applyLimit(node, lowest(current));
         }
     }
 
     /** Removes a limit. Idempotent, and can be retried after a failure. */
     private synchronized void lift(Limit limit) {
-        List<Limit> left = new ArrayList<>(limits.getOrDefault(limit.node, List.of()));
-        if (left.remove(limit)) {
-            throttle.get().hold(limit.node, tightest(left));
-            limits.put(limit.node, left);
+        List<Limit> remaining = new ArrayList<>(limits.getOrDefault(limit.node, List.of()));
+        if (remaining.remove(limit)) {
+            throttle.get().applyLimit(limit.node, lowest(remaining));
+            limits.put(limit.node, remaining);
         }
     }
 
-    private static OptionalDouble tightest(List<Limit> limits) {
+    private static OptionalDouble lowest(List<Limit> limits) {
         return limits.stream().mapToDouble(limit -> limit.cores).min();
     }
 
-    private final class Limit implements Limited {
+    private final class Limit implements CpuLimit {
         private final Node node;
         private final double cores;
         private OptionalLong before;

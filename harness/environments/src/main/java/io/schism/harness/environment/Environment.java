@@ -29,14 +29,14 @@ public interface Environment extends AutoCloseable {
     List<Node> nodes();
 
     /** Returns the configuration of each node, in the order of {@link #nodes()}. Available before {@link #start}. */
-    List<Site> sites();
+    List<NodeConfig> nodeConfigs();
 
     /**
      * Sets up the controls that the run's faults need. Called once, before {@link #start}.
      *
      * @throws EnvironmentException if the setup fails
      */
-    default void prepare(Set<Control<?>> needs) {}
+    default void prepare(Set<Control<?>> requiredControls) {}
 
     /**
      * Starts every node. Returns once all processes are running, which may be before they serve requests.
@@ -89,7 +89,7 @@ public interface Environment extends AutoCloseable {
      * Returns a one-line reason if the nodes are permanently lost, for example because the container engine restarted.
      * After such a loss, faults cannot be healed and the cluster cannot recover.
      */
-    default Optional<String> lost() {
+    default Optional<String> lossReason() {
         return Optional.empty();
     }
 
@@ -98,7 +98,7 @@ public interface Environment extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Registers a listener that runs, on an unspecified thread, as soon as {@link #lost} returns a reason. */
+    /** Registers a listener that runs, on an unspecified thread, as soon as {@link #lossReason} returns a reason. */
     default void onLoss(Runnable listener) {}
 
     /** Returns the log file of a running node, or empty if the log is available only after the run. */

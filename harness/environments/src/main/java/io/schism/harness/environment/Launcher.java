@@ -13,13 +13,13 @@ public interface Launcher {
     /**
      * Returns how to start one node.
      *
-     * @param site the configuration of the node
-     * @param all the configurations of all nodes, including this one
+     * @param config the configuration of the node
+     * @param allConfigs the configurations of all nodes, including this one
      */
-    Launch launch(Site site, List<Site> all);
+    LaunchSpec launch(NodeConfig config, List<NodeConfig> allConfigs);
 
     /** Returns the delay between consecutive node starts when the cluster first boots. */
-    default Duration startsApart() {
+    default Duration startInterval() {
         return Duration.ZERO;
     }
 

@@ -1,8 +1,8 @@
 package io.schism.harness.environment;
 
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.Recurring;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.RecurringTask;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.function.LongPredicate;
@@ -11,18 +11,18 @@ import java.util.function.LongPredicate;
  * Lowers a node's memory limit until the kernel OOM-kills it. The limit is lowered repeatedly, because memory usage
  * changes with every garbage collection. Thread-safe.
  */
-public final class MemorySqueeze implements Squeezed {
-    private static final int STEPS = 9;
-    private static final Duration BETWEEN = Duration.ofMillis(100);
+public final class MemorySqueeze implements MemoryLimit {
+    private static final int SEARCH_STEPS = 9;
+    private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private final Limits limits;
-    private final Recurring tightening;
-    private long seen;
-    private boolean over;
+    private final RecurringTask tightenTask;
+    private long killCount;
+    private boolean closed;
 
     private MemorySqueeze(Node node, Limits limits) {
         this.limits = limits;
-        this.tightening = Recurring.start("memory limit of " + node, BETWEEN, round -> tightened());
+        this.tightenTask = RecurringTask.start("memory limit of " + node, INTERVAL, round -> tightenIfAlive());
     }
 
     /** Controls the memory limit of one node. Methods throw {@link FaultException} on failure. */
@@ -37,7 +37,7 @@ public final class MemorySqueeze implements Squeezed {
         long kills();
 
         /** Removes the limit. */
-        void free();
+        void removeLimit();
     }
 
     /**
@@ -45,11 +45,11 @@ public final class MemorySqueeze implements Squeezed {
      *
      * @throws FaultException if the first attempt fails; the limit is then removed
      */
-    public static MemorySqueeze begin(Node node, Limits limits) {
+    public static MemorySqueeze start(Node node, Limits limits) {
         try {
             limits.tighten();
         } catch (FaultException e) {
-            FaultException.undo(e, limits::free);
+            FaultException.rollBack(e, limits::removeLimit);
             throw e;
         }
         return new MemorySqueeze(node, limits);
@@ -58,24 +58,24 @@ public final class MemorySqueeze implements Squeezed {
     /**
      * Binary-searches for the lowest limit that the kernel accepts, and leaves it in place.
      *
-     * @param refused a limit that the kernel rejects, in bytes
-     * @param accepted a limit that the kernel accepts, in bytes
-     * @param limit tries to set a limit and returns whether the kernel accepted it
+     * @param rejectedBytes a limit that the kernel rejects, in bytes
+     * @param acceptedBytes a limit that the kernel accepts, in bytes
+     * @param trySetLimit tries to set a limit and returns whether the kernel accepted it
      */
-    public static void lower(long refused, long accepted, LongPredicate limit) {
-        long low = refused;
-        long high = accepted;
-        for (int step = 0; step < STEPS; step++) {
-            long between = (low + high) / 2;
-            if (limit.test(between)) {
-                high = between;
+    public static void lower(long rejectedBytes, long acceptedBytes, LongPredicate trySetLimit) {
+        long low = rejectedBytes;
+        long high = acceptedBytes;
+        for (int step = 0; step < SEARCH_STEPS; step++) {
+            long middle = (low + high) / 2;
+            if (trySetLimit.test(middle)) {
+                high = middle;
             } else {
-                low = between;
+                low = middle;
             }
         }
     }
 
-    private boolean tightened() {
+    private boolean tightenIfAlive() {
         boolean alive = limits.alive();
         if (alive) {
             limits.tighten();
@@ -85,20 +85,20 @@ public final class MemorySqueeze implements Squeezed {
 
     @Override
     public synchronized long kills() {
-        if (!over) {
-            seen = Math.max(seen, limits.kills());
+        if (!closed) {
+            killCount = Math.max(killCount, limits.kills());
         }
-        return seen;
+        return killCount;
     }
 
     @Override
     public synchronized void close() {
-        if (over) {
+        if (closed) {
             return;
         }
-        tightening.close();
+        tightenTask.close();
         kills();
-        limits.free();
-        over = true;
+        limits.removeLimit();
+        closed = true;
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Function;
  */
 public interface Provisioning {
     /** Returns why nodes cannot be added, with a hint, or empty if they can. */
-    default Optional<String> addRefusal() {
+    default Optional<String> addUnsupportedReason() {
         return Optional.empty();
     }
 
@@ -22,17 +22,17 @@ public interface Provisioning {
      * Allocates a new node, or reuses the configuration of a removed one, without starting it.
      * {@link Environment#nodes()} continues to return only the initial nodes.
      */
-    Site addNode();
+    NodeConfig addNode();
 
     /** Kills an added node and deletes its data. Idempotent. */
-    void removeNode(Node added);
+    void removeNode(Node node);
 
     /**
      * Deletes the data of a dead node.
      *
      * @return the size of the deleted files, in bytes
      */
-    long wipe(Node dead);
+    long wipe(Node node);
 
     /**
      * Runs a tool to completion in the node's environment, with access to its data directory. If the node is running,
@@ -45,18 +45,18 @@ public interface Provisioning {
     String run(Node node, Path file, Function<String, List<String>> command);
 
     /** Copies a local file into a new subdirectory of the node's data directory. */
-    void put(Node node, Path file, String folder, String name);
+    void put(Node node, Path file, String directory, String name);
 
     /**
      * Replaces the data of a dead node with the contents of one of its subdirectories.
      *
      * @return false if the subdirectory does not exist, in which case nothing is deleted
      */
-    boolean replaceData(Node dead, String folder);
+    boolean replaceData(Node node, String directory);
 
     /**
      * Prepares for restarting nodes with a different local binary. Returns why that is unsupported, with a hint, or
      * empty if it is supported.
      */
-    Optional<String> programRefusal(String program);
+    Optional<String> binaryUnsupportedReason(String program);
 }

@@ -26,7 +26,7 @@ public final class ScratchFiles {
     }
 
     /** Creates an empty directory. {@code kind} must consist of lowercase letters. */
-    public static Path folder(String kind) throws IOException {
+    public static Path directory(String kind) throws IOException {
         return Files.createTempDirectory(prefix(kind));
     }
 
@@ -35,20 +35,20 @@ public final class ScratchFiles {
      *
      * @return one message per removal or failure
      */
-    public static List<String> removeOfTheDead() {
-        return removeOfTheDead(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+    public static List<String> removeOrphans() {
+        return removeOrphans(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
     }
 
-    static List<String> removeOfTheDead(Path place) {
+    static List<String> removeOrphans(Path tempDirectory) {
         List<String> lines = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(place, "schism-*")) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(tempDirectory, "schism-*")) {
             for (Path entry : entries) {
-                if (makerIsDead(entry) && ours(entry)) {
+                if (creatorIsDead(entry) && ownedByCurrentUser(entry)) {
                     lines.add(remove(entry));
                 }
             }
         } catch (IOException e) {
-            lines.add("cannot scan " + place + " for temporary files (" + e + ")");
+            lines.add("cannot scan " + tempDirectory + " for temporary files (" + e + ")");
         }
         return lines;
     }
@@ -57,13 +57,13 @@ public final class ScratchFiles {
         return "schism-" + kind + "-" + ProcessHandle.current().pid() + "-";
     }
 
-    private static boolean makerIsDead(Path entry) {
+    private static boolean creatorIsDead(Path entry) {
         Matcher name = NAME.matcher(String.valueOf(entry.getFileName()));
         return name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
     }
 
     /** Returns whether the current user owns the file, since the temporary directory is shared with other users. */
-    private static boolean ours(Path entry) throws IOException {
+    private static boolean ownedByCurrentUser(Path entry) throws IOException {
         return Files.getOwner(entry, LinkOption.NOFOLLOW_LINKS).getName().equals(System.getProperty("user.name"));
     }
 

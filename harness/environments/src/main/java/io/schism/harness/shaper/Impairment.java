@@ -6,9 +6,9 @@ import java.util.SplittableRandom;
 
 /** An effect, such as delay or corruption, on the packets of a set of links. Not thread-safe. */
 interface Impairment {
-    double NANOS_A_SECOND = 1e9;
+    double NANOS_PER_SECOND = 1e9;
     /** The longest time that a packet may queue on a rate-limited link. Packets that would wait longer are dropped. */
-    long ROOM_NANOS = 500_000_000;
+    long MAX_QUEUE_NANOS = 500_000_000;
 
     /**
      * Applies the impairment to a packet.
@@ -17,22 +17,22 @@ interface Impairment {
      * @param now a monotonic time in nanoseconds
      * @return whether the packet was affected
      */
-    boolean on(String link, long now, PacketTreatment treatment);
+    boolean apply(String link, long now, PacketTreatment treatment);
 
     /**
      * Parses {@code delay NANOS JITTER_NANOS CORRELATION}, {@code duplicate PROBABILITY}, {@code reorder PROBABILITY
      * NANOS}, {@code corrupt PROBABILITY} or {@code rate BYTES_PER_SECOND}.
      */
-    static Impairment parse(String[] words, long seed) {
+    static Impairment parse(String[] tokens, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        return switch (words[0]) {
+        return switch (tokens[0]) {
             case "delay" ->
-                delay(Long.parseLong(words[1]), Long.parseLong(words[2]), Double.parseDouble(words[3]), random);
-            case "duplicate" -> duplicate(Double.parseDouble(words[1]), random);
-            case "reorder" -> reorder(Double.parseDouble(words[1]), Long.parseLong(words[2]), random);
-            case "rate" -> rate(Long.parseLong(words[1]));
-            case "corrupt" -> corrupt(Double.parseDouble(words[1]), random);
-            default -> throw new IllegalArgumentException("unknown impairment: " + words[0]);
+                delay(Long.parseLong(tokens[1]), Long.parseLong(tokens[2]), Double.parseDouble(tokens[3]), random);
+            case "duplicate" -> duplicate(Double.parseDouble(tokens[1]), random);
+            case "reorder" -> reorder(Double.parseDouble(tokens[1]), Long.parseLong(tokens[2]), random);
+            case "rate" -> rate(Long.parseLong(tokens[1]));
+            case "corrupt" -> corrupt(Double.parseDouble(tokens[1]), random);
+            default -> throw new IllegalArgumentException("unknown impairment: " + tokens[0]);
         };
     }
 
@@ -42,29 +42,29 @@ interface Impairment {
      * @param correlation how strongly each delay depends on the previous one, from 0 to 1
      */
     static Impairment delay(long delay, long jitter, double correlation, SplittableRandom random) {
-        Map<String, Line> lines = new HashMap<>();
+        Map<String, LinkState> states = new HashMap<>();
         return (link, now, treatment) -> {
-            Line line = lines.computeIfAbsent(link, name -> new Line());
-            double drawn = random.nextDouble(-1, 1);
-            line.deviation = line.used ? correlation * line.deviation + (1 - correlation) * drawn : drawn;
-            long due = now + Math.max(0, delay + Math.round(jitter * line.deviation));
-            line.until = line.used ? Math.max(line.until, due) : due;
-            line.used = true;
-            treatment.delay(line.until - now);
+            LinkState state = states.computeIfAbsent(link, name -> new LinkState());
+            double sample = random.nextDouble(-1, 1);
+            state.deviation = state.used ? correlation * state.deviation + (1 - correlation) * sample : sample;
+            long due = now + Math.max(0, delay + Math.round(jitter * state.deviation));
+            state.until = state.used ? Math.max(state.until, due) : due;
+            state.used = true;
+            treatment.delay(state.until - now);
             return true;
         };
     }
 
     /** Delays most packets so that the rest overtake them. Only packets that overtook another count as affected. */
     static Impairment reorder(double probability, long delay, SplittableRandom random) {
-        Map<String, Line> lines = new HashMap<>();
+        Map<String, LinkState> states = new HashMap<>();
         return (link, now, treatment) -> {
-            Line line = lines.computeIfAbsent(link, name -> new Line());
+            LinkState state = states.computeIfAbsent(link, name -> new LinkState());
             if (random.nextDouble() < probability) {
-                return line.used && line.until > now;
+                return state.used && state.until > now;
             }
-            line.until = now + delay;
-            line.used = true;
+            state.until = now + delay;
+            state.used = true;
             treatment.delay(delay);
             return false;
         };
@@ -85,17 +85,17 @@ interface Impairment {
      * is too long.
      */
     static Impairment rate(long bytesPerSecond) {
-        Map<String, Line> lines = new HashMap<>();
+        Map<String, LinkState> states = new HashMap<>();
         return (link, now, treatment) -> {
-            Line line = lines.computeIfAbsent(link, name -> new Line());
-            long begins = line.used ? Math.max(line.until, now) : now;
-            if (begins - now > ROOM_NANOS) {
-                treatment.lose();
+            LinkState state = states.computeIfAbsent(link, name -> new LinkState());
+            long start = state.used ? Math.max(state.until, now) : now;
+            if (start - now > MAX_QUEUE_NANOS) {
+                treatment.drop();
                 return true;
             }
-            line.until = begins + Math.round(treatment.packet().bytes().length * NANOS_A_SECOND / bytesPerSecond);
-            line.used = true;
-            treatment.delay(line.until - now);
+            state.until = start + Math.round(treatment.packet().bytes().length * NANOS_PER_SECOND / bytesPerSecond);
+            state.used = true;
+            treatment.delay(state.until - now);
             return true;
         };
     }
@@ -112,7 +112,7 @@ interface Impairment {
     }
 
     /** The state of an impairment for one link. */
-    final class Line {
+    final class LinkState {
         private boolean used;
         private long until;
         private double deviation;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * so that no rule queues them again. Only one thread may take packets; any thread may accept or send them.
  */
 final class PacketQueue {
-    private static final int ROOM = 16_384;
+    private static final int MAX_QUEUED_PACKETS = 16_384;
     private static final int RECEIVE_BUFFER = 8 << 20;
-    private static final int LARGEST_MESSAGE = 1 << 17;
+    private static final int MAX_MESSAGE_BYTES = 1 << 17;
 
     private static final int AF_INET = 2;
     private static final int AF_NETLINK = 16;
@@ -36,26 +36,28 @@ final class PacketQueue {
     private final int mark;
     private final int netlink;
     private final int raw;
-    private final byte[] received = new byte[LARGEST_MESSAGE];
+    private final byte[] received = new byte[MAX_MESSAGE_BYTES];
 
     private PacketQueue(SystemCalls calls, int queue, int mark) throws IOException {
         this.calls = calls;
         this.queue = queue;
         this.mark = mark;
-        netlink = opened(AF_NETLINK, NETLINK_NETFILTER);
-        raw = opened(AF_INET, IPPROTO_RAW);
+        netlink = openSocket(AF_NETLINK, NETLINK_NETFILTER);
+        raw = openSocket(AF_INET, IPPROTO_RAW);
         // A small buffer would drop packets in a burst, and packet loss is a separate fault.
         try {
-            set(netlink, SOL_SOCKET, SO_RCVBUFFORCE, RECEIVE_BUFFER);
+            setOption(netlink, SOL_SOCKET, SO_RCVBUFFORCE, RECEIVE_BUFFER);
         } catch (IOException e) {
             throw new IOException(
                     "cannot enlarge the receive buffer (rootless containers may not), so packets would be lost", e);
         }
-        set(netlink, SOL_NETLINK, NETLINK_NO_ENOBUFS, 1);
-        set(raw, SOL_SOCKET, SO_MARK, mark);
-        for (byte[] request :
-                List.of(QueueMessages.bind(queue), QueueMessages.copyWhole(queue), QueueMessages.room(queue, ROOM))) {
-            agreed(request);
+        setOption(netlink, SOL_NETLINK, NETLINK_NO_ENOBUFS, 1);
+        setOption(raw, SOL_SOCKET, SO_MARK, mark);
+        for (byte[] request : List.of(
+                QueueMessages.bind(queue),
+                QueueMessages.copyWhole(queue),
+                QueueMessages.maxLength(queue, MAX_QUEUED_PACKETS))) {
+            configure(request);
         }
     }
 
@@ -78,7 +80,7 @@ final class PacketQueue {
         if (lastError() == EINTR) {
             return List.of();
         }
-        throw failed("receive from the packet queue");
+        throw failure("receive from the packet queue");
     }
 
     /**
@@ -106,37 +108,37 @@ final class PacketQueue {
         calls.sendto(raw, packet.bytes(), packet.bytes().length, 0, to, to.length);
     }
 
-    private void agreed(byte[] request) throws IOException {
+    private void configure(byte[] request) throws IOException {
         if (calls.send(netlink, request, request.length, 0) < 0) {
-            throw failed("configure the packet queue");
+            throw failure("configure the packet queue");
         }
         long length = calls.recv(netlink, received, received.length, 0);
-        int error = length < 0 ? lastError() : QueueMessages.answer(received, (int) length);
+        int error = length < 0 ? lastError() : QueueMessages.decodeAck(received, (int) length);
         if (error != 0) {
             throw new IOException("cannot bind to packet queue " + queue + " (errno " + error + ")");
         }
     }
 
-    private int opened(int family, int protocol) throws IOException {
+    private int openSocket(int family, int protocol) throws IOException {
         int socket = calls.socket(family, SOCK_RAW, protocol);
         if (socket < 0) {
-            throw failed("open a raw socket of family " + family);
+            throw failure("open a raw socket of family " + family);
         }
         return socket;
     }
 
-    private void set(int socket, int level, int option, int value) throws IOException {
+    private void setOption(int socket, int level, int option, int value) throws IOException {
         byte[] bytes = ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putInt(value)
                 .array();
         if (calls.setsockopt(socket, level, option, bytes, bytes.length) < 0) {
-            throw failed("set socket option " + option);
+            throw failure("set socket option " + option);
         }
     }
 
-    private IOException failed(String what) {
-        return new IOException("cannot " + what + " (errno " + lastError() + ")");
+    private IOException failure(String action) {
+        return new IOException("cannot " + action + " (errno " + lastError() + ")");
     }
 
     private int lastError() {

@@ -7,7 +7,7 @@ final class PacketTreatment {
     private final QueuedPacket packet;
     private long delay;
     private int copies;
-    private boolean lost;
+    private boolean dropped;
     private byte @Nullable [] changed;
 
     PacketTreatment(QueuedPacket packet) {
@@ -24,8 +24,8 @@ final class PacketTreatment {
     }
 
     /** Drops the packet. */
-    void lose() {
-        lost = true;
+    void drop() {
+        dropped = true;
     }
 
     /** Adds one duplicate of the packet. */
@@ -51,8 +51,8 @@ final class PacketTreatment {
     }
 
     /** Returns whether the packet is dropped. */
-    boolean lost() {
-        return lost;
+    boolean dropped() {
+        return dropped;
     }
 
     /** Returns the number of duplicates to send. */

@@ -28,7 +28,7 @@ final class QueueMessages {
     private static final int DROP = 0;
     private static final int ACCEPT = 1;
     private static final int FAIL_OPEN = 1;
-    private static final int LARGEST_PACKET = 0xffff;
+    private static final int MAX_PACKET_BYTES = 0xffff;
 
     private QueueMessages() {}
 
@@ -44,11 +44,11 @@ final class QueueMessages {
                 CONFIGURE,
                 REQUEST_AND_ACKNOWLEDGE,
                 queue,
-                attribute(2, 5).putInt(LARGEST_PACKET).put(WHOLE_PACKETS));
+                attribute(2, 5).putInt(MAX_PACKET_BYTES).put(WHOLE_PACKETS));
     }
 
     /** Encodes a request that sets the queue length. When the queue is full, packets pass unimpaired. */
-    static byte[] room(int queue, int packets) {
+    static byte[] maxLength(int queue, int packets) {
         return message(
                 CONFIGURE,
                 REQUEST_AND_ACKNOWLEDGE,
@@ -97,7 +97,7 @@ final class QueueMessages {
     }
 
     /** Decodes the acknowledgement of a request: 0 for success, an errno, or -1 if this is not an acknowledgement. */
-    static int answer(byte[] received, int length) {
+    static int decodeAck(byte[] received, int length) {
         ByteBuffer in = ByteBuffer.wrap(received, 0, length).order(ByteOrder.nativeOrder());
         return length >= HEADER && in.getShort(4) == ERROR ? -in.getInt(16) : -1;
     }
@@ -105,20 +105,20 @@ final class QueueMessages {
     private static QueuedPacket packet(ByteBuffer in, int from, int to) {
         int number = 0;
         byte[] bytes = new byte[0];
-        int place = from;
-        while (place + ATTRIBUTE_HEADER <= to) {
-            int size = Short.toUnsignedInt(in.getShort(place));
-            if (size < ATTRIBUTE_HEADER || place + size > to) {
+        int offset = from;
+        while (offset + ATTRIBUTE_HEADER <= to) {
+            int size = Short.toUnsignedInt(in.getShort(offset));
+            if (size < ATTRIBUTE_HEADER || offset + size > to) {
                 break;
             }
-            int type = in.getShort(place + 2) & 0x3fff;
+            int type = in.getShort(offset + 2) & 0x3fff;
             if (type == 1) {
-                number = in.duplicate().order(ByteOrder.BIG_ENDIAN).getInt(place + ATTRIBUTE_HEADER);
+                number = in.duplicate().order(ByteOrder.BIG_ENDIAN).getInt(offset + ATTRIBUTE_HEADER);
             } else if (type == 10) {
                 bytes = new byte[size - ATTRIBUTE_HEADER];
-                in.get(place + ATTRIBUTE_HEADER, bytes);
+                in.get(offset + ATTRIBUTE_HEADER, bytes);
             }
-            place += padded(size);
+            offset += padded(size);
         }
         return new QueuedPacket(number, bytes);
     }

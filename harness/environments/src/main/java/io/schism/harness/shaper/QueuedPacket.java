@@ -11,11 +11,11 @@ import java.util.Arrays;
  * @param bytes the packet, starting at the IP header; never modified
  */
 record QueuedPacket(int number, byte[] bytes) {
-    private static final int SMALLEST_HEADER = 20;
+    private static final int MIN_HEADER_BYTES = 20;
 
     /** Returns whether this is an IPv4 packet with a payload, so that its addresses can be read. */
     boolean readable() {
-        return bytes.length > SMALLEST_HEADER && bytes[0] >> 4 == 4 && headerLength() < bytes.length;
+        return bytes.length > MIN_HEADER_BYTES && bytes[0] >> 4 == 4 && headerLength() < bytes.length;
     }
 
     /** Returns the length of the IP header in bytes. */
@@ -33,9 +33,9 @@ record QueuedPacket(int number, byte[] bytes) {
         return address(16);
     }
 
-    private String address(int place) {
+    private String address(int offset) {
         try {
-            return InetAddress.getByAddress(Arrays.copyOfRange(bytes, place, place + 4))
+            return InetAddress.getByAddress(Arrays.copyOfRange(bytes, offset, offset + 4))
                     .getHostAddress();
         } catch (UnknownHostException e) {
             throw new IllegalStateException("unreachable: any four bytes are a valid IPv4 address", e);

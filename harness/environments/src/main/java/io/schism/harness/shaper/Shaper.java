@@ -42,24 +42,24 @@ public final class Shaper {
      * @param arguments the queue number, and the firewall mark for accepted packets
      */
     public static void main(String[] arguments) throws IOException {
-        PrintStream answers =
+        PrintStream responses =
                 new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.US_ASCII);
         PacketQueue queue;
         try {
             queue = PacketQueue.open(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
         } catch (IOException | LinkageError e) {
-            answers.println("no " + e.getMessage());
+            responses.println("no " + e.getMessage());
             return;
         }
         DelayedPackets delayed = new DelayedPackets(queue);
         Shaper shaper = new Shaper();
         daemon("delayed", delayed::run);
         daemon("packets", () -> shaper.impair(queue, delayed));
-        answers.println("ok");
-        try (BufferedReader orders = new BufferedReader(
+        responses.println("ok");
+        try (BufferedReader commands = new BufferedReader(
                 new InputStreamReader(new FileInputStream(FileDescriptor.in), StandardCharsets.US_ASCII))) {
-            for (String command = orders.readLine(); command != null; command = orders.readLine()) {
-                answers.println(shaper.answer(command));
+            for (String command = commands.readLine(); command != null; command = commands.readLine()) {
+                responses.println(shaper.execute(command));
             }
         } finally {
             delayed.releaseAll();
@@ -79,7 +79,7 @@ public final class Shaper {
                     long now = System.nanoTime();
                     PacketTreatment treatment = new PacketTreatment(packet);
                     if (packet.readable()) {
-                        impaired.values().forEach(links -> links.on(now, treatment));
+                        impaired.values().forEach(links -> links.apply(now, treatment));
                     }
                     delayed.schedule(now, treatment);
                 }
@@ -91,11 +91,11 @@ public final class Shaper {
     }
 
     /** Executes a command and returns the response. */
-    private String answer(String command) {
+    private String execute(String command) {
         try {
-            String[] words = command.strip().split(" ");
-            int number = Integer.parseInt(words[1]);
-            switch (words[0]) {
+            String[] tokens = command.strip().split(" ");
+            int number = Integer.parseInt(tokens[1]);
+            switch (tokens[0]) {
                 case "impose" -> impaired.put(number, impaired(command));
                 case "lift" -> impaired.remove(number);
                 case "count" -> {
@@ -137,11 +137,11 @@ public final class Shaper {
             this(Set.copyOf(from), Set.copyOf(to), impairment, new AtomicLong());
         }
 
-        void on(long now, PacketTreatment treatment) {
+        void apply(long now, PacketTreatment treatment) {
             String source = treatment.packet().source();
             String destination = treatment.packet().destination();
-            boolean ours = from.contains(source) || to.contains(destination);
-            if (ours && impairment.on(source + ">" + destination, now, treatment)) {
+            boolean matches = from.contains(source) || to.contains(destination);
+            if (matches && impairment.apply(source + ">" + destination, now, treatment)) {
                 hits.incrementAndGet();
             }
         }
@@ -151,7 +151,7 @@ public final class Shaper {
     private static final class DelayedPackets {
         private final PacketQueue queue;
         private final DelayQueue<Release> waiting = new DelayQueue<>();
-        private final AtomicLong order = new AtomicLong();
+        private final AtomicLong sequence = new AtomicLong();
 
         DelayedPackets(PacketQueue queue) {
             this.queue = queue;
@@ -159,7 +159,7 @@ public final class Shaper {
 
         /** Releases a packet when it is due, which may be now. */
         void schedule(long now, PacketTreatment treatment) {
-            if (treatment.lost()) {
+            if (treatment.dropped()) {
                 queue.drop(treatment.packet().number());
                 return;
             }
@@ -167,7 +167,7 @@ public final class Shaper {
                 release(treatment);
                 return;
             }
-            waiting.add(new Release(now + treatment.delay(), order.incrementAndGet(), treatment));
+            waiting.add(new Release(now + treatment.delay(), sequence.incrementAndGet(), treatment));
         }
 
         /** Releases due packets until the thread is interrupted. */
@@ -193,7 +193,7 @@ public final class Shaper {
             }
         }
 
-        private record Release(long due, long order, PacketTreatment treatment) implements Delayed {
+        private record Release(long due, long sequence, PacketTreatment treatment) implements Delayed {
             @Override
             public long getDelay(TimeUnit unit) {
                 return unit.convert(due - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -203,7 +203,7 @@ public final class Shaper {
             public int compareTo(Delayed other) {
                 Release release = (Release) other;
                 int byTime = Long.signum(due - release.due);
-                return byTime != 0 ? byTime : Long.compare(order, release.order);
+                return byTime != 0 ? byTime : Long.compare(sequence, release.sequence);
             }
         }
     }

@@ -19,28 +19,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StubBytesTest {
     @ParameterizedTest
     @CsvSource({"X86_64, x86_64.s, x86_64-linux-gnu-", "AARCH64, aarch64.s, aarch64-linux-gnu-"})
-    void assemblesToTheBytesThatAreLoaded(Stub stub, String source, String tools, @TempDir Path folder)
+    void hexFileMatchesAssembledSource(Stub stub, String source, String tools, @TempDir Path directory)
             throws Exception {
-        assumeTrue(found(tools + "as"), "needs " + tools + "as (Debian: binutils, binutils-aarch64-linux-gnu)");
-        Path assembly = folder.resolve(source);
+        assumeTrue(isOnPath(tools + "as"), "needs " + tools + "as (Debian: binutils, binutils-aarch64-linux-gnu)");
+        Path assembly = directory.resolve(source);
         try (InputStream in = Stub.class.getResourceAsStream(source)) {
             Files.copy(in, assembly);
         }
-        run(folder, tools + "as", "-o", "stub.o", source);
-        run(folder, tools + "objcopy", "-O", "binary", "-j", ".text", "stub.o", "stub.bin");
+        run(directory, tools + "as", "-o", "stub.o", source);
+        run(directory, tools + "objcopy", "-O", "binary", "-j", ".text", "stub.o", "stub.bin");
 
-        assertThat(Files.readAllBytes(folder.resolve("stub.bin"))).isEqualTo(stub.code());
+        assertThat(Files.readAllBytes(directory.resolve("stub.bin"))).isEqualTo(stub.code());
     }
 
     @Test
-    void jumpsByARelativeOffsetOnEachProcessor() {
+    void encodesRelativeJumpOnEachArchitecture() {
         assertThat(Stub.X86_64.jump(0x1000, 0x1540)).containsExactly(0xe9, 0x3b, 0x05, 0, 0);
         assertThat(Stub.AARCH64.jump(0x1000, 0x1540)).containsExactly(0x50, 0x01, 0, 0x14);
         assertThat(Stub.AARCH64.jump(0x1540, 0x1000)).containsExactly(0xb0, 0xfe, 0xff, 0x17);
     }
 
     @Test
-    void hasRoomForItsParametersAtTheEnd() {
+    void endsWithParameterBlock() {
         for (Stub stub : Stub.values()) {
             assertThat(stub.parametersOffset() + ClockParameters.BYTES).isEqualTo(stub.code().length);
             assertThat(stub.entries())
@@ -49,18 +49,18 @@ class StubBytesTest {
         }
     }
 
-    private static boolean found(String program) {
-        for (String folder : System.getenv("PATH").split(":")) {
-            if (Files.isExecutable(Path.of(folder, program))) {
+    private static boolean isOnPath(String program) {
+        for (String directory : System.getenv("PATH").split(":")) {
+            if (Files.isExecutable(Path.of(directory, program))) {
                 return true;
             }
         }
         return false;
     }
 
-    private static void run(Path folder, String... command) throws IOException, InterruptedException {
+    private static void run(Path directory, String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .inheritIO()
                 .start();
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.Node;
@@ -30,16 +30,16 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class VdsoClocksTest {
     private static final Node NODE = new Node("n1");
-    private static final Duration SLACK = Duration.ofSeconds(20);
+    private static final Duration TOLERANCE = Duration.ofSeconds(20);
 
-    private Clock child;
+    private ChildClock child;
     private VdsoClocks clocks;
 
     @BeforeEach
-    void startAnotherProcess() throws IOException {
-        Optional<String> refusal = VdsoProbe.refusal();
+    void startChild() throws IOException {
+        Optional<String> refusal = VdsoProbe.unsupportedReason();
         assumeTrue(refusal.isEmpty(), () -> "needs a vDSO that can be patched: " + refusal.orElseThrow());
-        child = new Clock();
+        child = new ChildClock();
         clocks = new VdsoClocks(
                 node -> child.isAlive() ? Optional.of(new LocalProcess(child.pid())) : Optional.empty(),
                 (node, work) -> work.run(),
@@ -48,31 +48,31 @@ class VdsoClocksTest {
     }
 
     @AfterEach
-    void endIt() {
+    void stopChild() {
         if (child != null) {
             child.close();
         }
     }
 
     @Test
-    void movesTheWallClockOfTheProcessAloneAndGivesItBack() throws IOException {
+    void skewsAndResetsWallClockOfTargetProcessOnly() throws IOException {
         long before = System.currentTimeMillis();
         clocks.skew(NODE, new Skew(Duration.ofHours(1), 0), Skew.NONE);
 
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ofHours(1), SLACK);
-        assertThat(clocks.offset(NODE)).isCloseTo(Duration.ofHours(1), SLACK);
-        assertThat(Duration.ofMillis(System.currentTimeMillis() - before)).isLessThan(SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ofHours(1), TOLERANCE);
+        assertThat(clocks.offset(NODE)).isCloseTo(Duration.ofHours(1), TOLERANCE);
+        assertThat(Duration.ofMillis(System.currentTimeMillis() - before)).isLessThan(TOLERANCE);
 
         clocks.skew(NODE, new Skew(Duration.ofHours(-2), 0), Skew.NONE);
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ofHours(-2), SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ofHours(-2), TOLERANCE);
 
         clocks.reset(NODE);
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ZERO, SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ZERO, TOLERANCE);
         assertThat(clocks.offset(NODE)).isZero();
     }
 
     @Test
-    void letsBothClocksDrift() throws IOException {
+    void driftsBothClocks() throws IOException {
         long wallBefore = child.wallMillis();
         long monotonicBefore = child.monotonicNanos();
         long trueBefore = System.nanoTime();
@@ -83,47 +83,47 @@ class VdsoClocksTest {
         }
         long wall = child.wallMillis() - wallBefore;
         long monotonic = (child.monotonicNanos() - monotonicBefore) / 1_000_000;
-        long truth = (System.nanoTime() - trueBefore) / 1_000_000;
+        long elapsedMillis = (System.nanoTime() - trueBefore) / 1_000_000;
 
-        assertThat(wall).isGreaterThan(10 * truth);
-        assertThat(monotonic).isGreaterThan(10 * truth);
-        assertThat(clocks.offset(NODE)).isGreaterThan(Duration.ofMillis(10 * truth));
+        assertThat(wall).isGreaterThan(10 * elapsedMillis);
+        assertThat(monotonic).isGreaterThan(10 * elapsedMillis);
+        assertThat(clocks.offset(NODE)).isGreaterThan(Duration.ofMillis(10 * elapsedMillis));
     }
 
     @Test
-    void skewsAProcessThatStartsLater() throws IOException {
+    void reappliesSkewAfterRestart() throws IOException {
         clocks.skew(NODE, new Skew(Duration.ofMinutes(-30), 0), Skew.NONE);
         child.close();
-        child = new Clock();
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ZERO, SLACK);
+        child = new ChildClock();
+        assertThat(child.wallOffset()).isCloseTo(Duration.ZERO, TOLERANCE);
 
         clocks.started(NODE);
 
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ofMinutes(-30), SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ofMinutes(-30), TOLERANCE);
     }
 
     /** The Go runtime signals its threads constantly. A thread that returned into a removed stub once crashed etcd. */
     @Test
-    void aThreadThatASignalInterruptedInTheStubSurvivesTheHealing() throws Exception {
-        Needs.program("perl", "perl");
+    void threadInterruptedInsideStubSurvivesHeal() throws Exception {
+        Requires.program("perl", "perl");
         Process perl = new ProcessBuilder("perl", "-MPOSIX", "-e", """
         $| = 1;
         sigaction(SIGUSR1, POSIX::SigAction->new(sub { print "interrupted\\n"; <STDIN>; $back = 1 }));
         while (1) { $back = 0; print "running\\n"; $now = time until $back }
         """).start();
-        try (BufferedReader said = perl.inputReader(StandardCharsets.US_ASCII)) {
-            assertThat(said.readLine()).isEqualTo("running");
+        try (BufferedReader output = perl.inputReader(StandardCharsets.US_ASCII)) {
+            assertThat(output.readLine()).isEqualTo("running");
             SkewedProcess skewed = SkewedProcess.of(new LocalProcess(perl.pid()));
             for (int round = 0; round < 20; round++) {
                 skewed.skew(new Skew(Duration.ofHours(1), 0), Skew.NONE);
                 new ProcessBuilder("kill", "-USR1", Long.toString(perl.pid()))
                         .start()
                         .waitFor();
-                assertThat(said.readLine()).isEqualTo("interrupted");
+                assertThat(output.readLine()).isEqualTo("interrupted");
                 skewed.restore();
                 perl.getOutputStream().write('\n');
                 perl.getOutputStream().flush();
-                assertThat(said.readLine()).isEqualTo("running");
+                assertThat(output.readLine()).isEqualTo("running");
             }
         } finally {
             perl.destroyForcibly();
@@ -133,55 +133,55 @@ class VdsoClocksTest {
     @Test
     void leavesAPausedProcessPaused() throws Exception {
         new ProcessBuilder("kill", "-STOP", Long.toString(child.pid())).start().waitFor();
-        while (!child.stands()) {
+        while (!child.isStopped()) {
             Thread.onSpinWait();
         }
         clocks.skew(NODE, new Skew(Duration.ofHours(5), 0), Skew.NONE);
-        assertThat(child.stands()).isTrue();
+        assertThat(child.isStopped()).isTrue();
         new ProcessBuilder("kill", "-CONT", Long.toString(child.pid())).start().waitFor();
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ofHours(5), SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ofHours(5), TOLERANCE);
     }
 
     @Test
-    void triesAgainToGiveTheTrueTimeBackWhenItFailed() throws IOException {
+    void resetCanBeRetriedAfterFailure() throws IOException {
         AtomicBoolean stuck = new AtomicBoolean();
-        VdsoClocks stumbling = new VdsoClocks(
-                node -> Optional.of(new Stuck(new LocalProcess(child.pid()), stuck)),
+        VdsoClocks flakyClocks = new VdsoClocks(
+                node -> Optional.of(new StuckProcess(new LocalProcess(child.pid()), stuck)),
                 (node, work) -> work.run(),
                 Optional::empty,
                 Optional.empty());
-        stumbling.skew(NODE, new Skew(Duration.ofHours(1), 0), Skew.NONE);
+        flakyClocks.skew(NODE, new Skew(Duration.ofHours(1), 0), Skew.NONE);
         stuck.set(true);
-        assertThatThrownBy(() -> stumbling.reset(NODE))
+        assertThatThrownBy(() -> flakyClocks.reset(NODE))
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("could not reset the clock of n1");
         stuck.set(false);
 
-        stumbling.reset(NODE);
+        flakyClocks.reset(NODE);
 
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ZERO, SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ZERO, TOLERANCE);
     }
 
     @Test
-    void skewsTheNextProcessWhenThisOneDiesMeanwhile() throws IOException {
+    void skewsNextProcessWhenProcessDiesDuringSkew() throws IOException {
         AtomicBoolean dead = new AtomicBoolean(true);
-        Iterator<Optional<TargetProcess>> answers = List.<Optional<TargetProcess>>of(
-                        Optional.of(new Stuck(new LocalProcess(child.pid()), dead)),
+        Iterator<Optional<TargetProcess>> responses = List.<Optional<TargetProcess>>of(
+                        Optional.of(new StuckProcess(new LocalProcess(child.pid()), dead)),
                         Optional.empty(),
                         Optional.of(new LocalProcess(child.pid())))
                 .iterator();
-        VdsoClocks mortal =
-                new VdsoClocks(node -> answers.next(), (node, work) -> work.run(), Optional::empty, Optional.empty());
+        VdsoClocks dyingClocks =
+                new VdsoClocks(node -> responses.next(), (node, work) -> work.run(), Optional::empty, Optional.empty());
 
-        mortal.skew(NODE, new Skew(Duration.ofHours(1), 0), Skew.NONE);
-        assertThat(mortal.offset(NODE)).isZero();
-        mortal.started(NODE);
+        dyingClocks.skew(NODE, new Skew(Duration.ofHours(1), 0), Skew.NONE);
+        assertThat(dyingClocks.offset(NODE)).isZero();
+        dyingClocks.started(NODE);
 
-        assertThat(child.aheadOfUs()).isCloseTo(Duration.ofHours(1), SLACK);
+        assertThat(child.wallOffset()).isCloseTo(Duration.ofHours(1), TOLERANCE);
     }
 
     /** A process that temporarily cannot be stopped, like one that is blocked on disk I/O. */
-    private record Stuck(TargetProcess process, AtomicBoolean stuck) implements TargetProcess {
+    private record StuckProcess(TargetProcess process, AtomicBoolean stuck) implements TargetProcess {
         @Override
         public AddressRange vdso() throws IOException {
             return process.vdso();
@@ -206,12 +206,12 @@ class VdsoClocksTest {
         }
     }
 
-    /** Starts and queries a {@link ClockOfAnotherProcess}. */
-    private static final class Clock implements AutoCloseable {
+    /** Starts and queries a {@link ClockReporter}. */
+    private static final class ChildClock implements AutoCloseable {
         private final Process process;
-        private final BufferedReader answers;
+        private final BufferedReader responses;
 
-        Clock() throws IOException {
+        ChildClock() throws IOException {
             process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
@@ -219,10 +219,10 @@ class VdsoClocksTest {
                             "-XX:TieredStopAtLevel=1",
                             "-cp",
                             System.getProperty("java.class.path"),
-                            ClockOfAnotherProcess.class.getName())
+                            ClockReporter.class.getName())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII));
+            responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII));
             wallMillis();
         }
 
@@ -230,7 +230,7 @@ class VdsoClocksTest {
             return process.pid();
         }
 
-        boolean stands() throws IOException {
+        boolean isStopped() throws IOException {
             try (Stream<Path> tasks = Files.list(Path.of("/proc", Long.toString(pid()), "task"))) {
                 for (Path task : (Iterable<Path>) tasks::iterator) {
                     if (!Files.readString(task.resolve("stat")).contains(") T ")) {
@@ -245,23 +245,23 @@ class VdsoClocksTest {
             return process.isAlive();
         }
 
-        Duration aheadOfUs() throws IOException {
+        Duration wallOffset() throws IOException {
             return Duration.ofMillis(wallMillis() - System.currentTimeMillis());
         }
 
         long wallMillis() throws IOException {
-            return Long.parseLong(ask()[0]);
+            return Long.parseLong(query()[0]);
         }
 
         long monotonicNanos() throws IOException {
-            return Long.parseLong(ask()[1]);
+            return Long.parseLong(query()[1]);
         }
 
-        private String[] ask() throws IOException {
+        private String[] query() throws IOException {
             OutputStream out = process.getOutputStream();
             out.write('\n');
             out.flush();
-            return answers.readLine().split(" ");
+            return responses.readLine().split(" ");
         }
 
         @Override

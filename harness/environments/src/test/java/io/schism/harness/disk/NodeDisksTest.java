@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.harness.Await;
-import io.schism.harness.Needs;
-import io.schism.nemesis.NotNowException;
+import io.schism.harness.Requires;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.target.Damage;
-import io.schism.nemesis.target.Damage.Harm;
+import io.schism.nemesis.target.Damage.Kind;
 import io.schism.nemesis.target.Damage.Part;
-import io.schism.nemesis.target.DiskControl.Impaired;
+import io.schism.nemesis.target.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
@@ -37,13 +37,13 @@ final class NodeDisksTest {
     Path run;
 
     @Test
-    void losesPowerAndIsImpairedForOneNodeAlone() throws Exception {
-        Needs.fuse();
+    void powerFailureAndImpairmentsAffectOnlyOneNode() throws Exception {
+        Requires.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1, N2), run, false)) {
             Path first = disks.data(N1).orElseThrow();
             Path second = disks.data(N2).orElseThrow();
-            losesWhatWasNotSynced(disks, first.resolve("file"));
-            try (Impaired full = disks.impair(N1, new DiskImpairment.Full())) {
+            assertLosesUnsyncedWrites(disks, first.resolve("file"));
+            try (ActiveDiskImpairment full = disks.impair(N1, new DiskImpairment.Full())) {
                 assertThatThrownBy(() -> Files.writeString(first.resolve("more"), "x"))
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("No space left on device");
@@ -51,7 +51,7 @@ final class NodeDisksTest {
                 assertThat(full.affected()).isPositive();
             }
             Files.writeString(first.resolve("more"), "x");
-            diesOnAHungDisk(disks, first);
+            assertKillableOnHungDisk(disks, first);
         }
         assertThat(FuseMounts.all()).noneMatch(mount -> mount.startsWith(run));
         assertThat(run.resolve("disks")).doesNotExist();
@@ -59,20 +59,20 @@ final class NodeDisksTest {
     }
 
     @Test
-    void aFileThatIsRemovedWhileItIsOpenIsGone() throws Exception {
-        Needs.fuse();
+    void hidesFileDeletedWhileOpen() throws Exception {
+        Requires.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
-            Path folder = Files.createDirectory(disks.data(N1).orElseThrow().resolve("directory"));
-            Path file = folder.resolve("file");
+            Path directory = Files.createDirectory(disks.data(N1).orElseThrow().resolve("directory"));
+            Path file = directory.resolve("file");
             try (FileChannel open = FileChannel.open(
                     file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ)) {
                 Files.delete(file);
 
-                assertThat(folder).isEmptyDirectory();
+                assertThat(directory).isEmptyDirectory();
                 assertThat(open.write(ByteBuffer.wrap(new byte[] {1, 2, 3}))).isEqualTo(3);
                 assertThat(open.size()).isEqualTo(3);
-                Files.delete(folder);
-                assertThat(folder).doesNotExist();
+                Files.delete(directory);
+                assertThat(directory).doesNotExist();
             }
         }
     }
@@ -81,7 +81,7 @@ final class NodeDisksTest {
      * Retries, because the disk writes dirty data back every five seconds and a power failure just after that loses
      * nothing.
      */
-    private static void losesWhatWasNotSynced(NodeDisks disks, Path file) throws IOException {
+    private static void assertLosesUnsyncedWrites(NodeDisks disks, Path file) throws IOException {
         long lost;
         do {
             Files.deleteIfExists(file);
@@ -93,8 +93,8 @@ final class NodeDisksTest {
         assertThat(file).isEmptyFile();
     }
 
-    private static void diesOnAHungDisk(NodeDisks disks, Path disk) throws IOException, InterruptedException {
-        try (Impaired hung = disks.impair(N1, new DiskImpairment.Hung())) {
+    private static void assertKillableOnHungDisk(NodeDisks disks, Path disk) throws IOException, InterruptedException {
+        try (ActiveDiskImpairment hung = disks.impair(N1, new DiskImpairment.Hung())) {
             Process writer = new ProcessBuilder("sh", "-c", "echo x > " + disk.resolve("hung")).start();
             Await.until("the write hangs", () -> hung.affected() > 0);
             assertThat(writer.isAlive()).isTrue();
@@ -104,19 +104,19 @@ final class NodeDisksTest {
     }
 
     @Test
-    void otherUsersMayNotUseAPrivateDisk() throws Exception {
-        needsRootAndAnother();
+    void deniesOtherUsersAccessToPrivateDisk() throws Exception {
+        assumeRootAndSetpriv();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
             Path file = Files.writeString(disks.data(N1).orElseThrow().resolve("file"), "x");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
 
-            assertThat(asAnother("cat " + file)).isFalse();
+            assertThat(runAsOtherUser("cat " + file)).isFalse();
         }
     }
 
     @Test
-    void otherUsersMayUseADiskOnlyAsTheFileModesAllow() throws Exception {
-        needsRootAndAnother();
+    void enforcesFileModesForOtherUsers() throws Exception {
+        assumeRootAndSetpriv();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, true)) {
             Path disk = disks.data(N1).orElseThrow();
             Path open = Files.writeString(disk.resolve("open"), "x");
@@ -124,36 +124,36 @@ final class NodeDisksTest {
             Path closed = Files.writeString(disk.resolve("closed"), "x");
             Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rw-------"));
 
-            assertThat(asAnother("cat " + open)).isTrue();
-            assertThat(asAnother("cat " + closed)).isFalse();
-            assertThat(asAnother("echo more >> " + open)).isFalse();
-            assertThat(asAnother("touch " + disk.resolve("more"))).isFalse();
+            assertThat(runAsOtherUser("cat " + open)).isTrue();
+            assertThat(runAsOtherUser("cat " + closed)).isFalse();
+            assertThat(runAsOtherUser("echo more >> " + open)).isFalse();
+            assertThat(runAsOtherUser("touch " + disk.resolve("more"))).isFalse();
         }
     }
 
     @Test
     void dropsSetuidAndSetgid() throws Exception {
-        Needs.fuse();
+        Requires.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
             Path disk = disks.data(N1).orElseThrow();
             assertThat(shell("cd " + disk + " && touch file && chmod 6755 file && mkdir -m 3755 directory"))
                     .isTrue();
         }
-        Path kept = run.resolve("data").resolve("n1");
-        assertThat((Integer) Files.getAttribute(kept.resolve("file"), "unix:mode") & 07777)
+        Path backingDirectory = run.resolve("data").resolve("n1");
+        assertThat((Integer) Files.getAttribute(backingDirectory.resolve("file"), "unix:mode") & 07777)
                 .isEqualTo(0755);
-        assertThat((Integer) Files.getAttribute(kept.resolve("directory"), "unix:mode") & 07777)
+        assertThat((Integer) Files.getAttribute(backingDirectory.resolve("directory"), "unix:mode") & 07777)
                 .isEqualTo(01755);
     }
 
-    private void needsRootAndAnother() throws IOException {
-        Needs.fuse();
-        Needs.program("setpriv", "util-linux");
+    private void assumeRootAndSetpriv() throws IOException {
+        Requires.fuse();
+        Requires.program("setpriv", "util-linux");
         assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "requires root");
         Files.setPosixFilePermissions(run, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private static boolean asAnother(String command) throws IOException, InterruptedException {
+    private static boolean runAsOtherUser(String command) throws IOException, InterruptedException {
         return shell("setpriv --reuid=65534 --regid=65534 --clear-groups sh -c '" + command + "'");
     }
 
@@ -168,13 +168,13 @@ final class NodeDisksTest {
 
     @Test
     void leavesNoMountWhenTheHarnessIsKilled() throws Exception {
-        Needs.fuse();
+        Requires.fuse();
         Process harness = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xlog:disable", // its warnings would come before the line that is read below
                         "-cp",
                         System.getProperty("java.class.path"),
-                        DoomedDisks.class.getName(),
+                        KillableDisksMain.class.getName(),
                         run.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -192,7 +192,7 @@ final class NodeDisksTest {
     }
 
     @Test
-    void damagesTheNewestFileOfAKindInItsUsedPart() throws IOException {
+    void corruptsUsedPartOfNewestMatchingFile() throws IOException {
         NodeDisks disks = NodeDisks.create(List.of(N1), run, false);
         disks.close();
         disks.files(new DataFiles(List.of("glob:wal/*.wal"), List.of("glob:snap/*.snap", "glob:snap/db")));
@@ -201,33 +201,34 @@ final class NodeDisksTest {
         Arrays.fill(written, 0, 1_000, (byte) 7);
         Files.write(log, written);
 
-        Damage.Done flipped = disks.damage(N1, new Damage(Part.WAL, Harm.FLIP, 3), 42);
+        Damage.Result flipped = disks.damage(N1, new Damage(Part.WAL, Kind.FLIP, 3), 42);
 
         byte[] after = Files.readAllBytes(log);
-        assertThat(flipped).isEqualTo(new Damage.Done("3 bits flipped in the 1000 bytes of wal/1.wal", 3));
+        assertThat(flipped).isEqualTo(new Damage.Result("3 bits flipped in the 1000 bytes of wal/1.wal", 3));
         assertThat(after).hasSize(100_000).isNotEqualTo(written);
         assertThat(Arrays.mismatch(after, written)).isLessThan(1_000);
-        Damage.Done cut = disks.damage(N1, new Damage(Part.WAL, Harm.TRUNCATE, 3), 42);
-        assertThat(cut.sentence()).isEqualTo("truncated the last " + cut.changed() + " of the 1000 bytes of wal/1.wal");
-        assertThat(cut.changed()).isEqualTo(1_000 - Files.size(log));
+        Damage.Result truncation = disks.damage(N1, new Damage(Part.WAL, Kind.TRUNCATE, 3), 42);
+        assertThat(truncation.message())
+                .isEqualTo("truncated the last " + truncation.changedBytes() + " of the 1000 bytes of wal/1.wal");
+        assertThat(truncation.changedBytes()).isEqualTo(1_000 - Files.size(log));
         assertThat(Files.size(log)).isBetween(500L, 1_000L);
-        assertThatThrownBy(() -> disks.damage(N1, new Damage(Part.SNAPSHOT, Harm.FLIP, 3), 42))
-                .isInstanceOf(NotNowException.class)
+        assertThatThrownBy(() -> disks.damage(N1, new Damage(Part.SNAPSHOT, Kind.FLIP, 3), 42))
+                .isInstanceOf(FaultSkippedException.class)
                 .hasMessageContaining("there is no snapshot");
 
         Files.createFile(Files.createDirectories(run.resolve("data/n1/snap")).resolve("1.snap"));
 
-        assertThatThrownBy(() -> disks.damage(N1, new Damage(Part.SNAPSHOT, Harm.FLIP, 3), 42))
-                .isInstanceOf(NotNowException.class)
+        assertThatThrownBy(() -> disks.damage(N1, new Damage(Part.SNAPSHOT, Kind.FLIP, 3), 42))
+                .isInstanceOf(FaultSkippedException.class)
                 .hasMessageContaining("is empty");
     }
 
     @Test
-    void saysWhyThereIsNone() {
-        NodeDisks disks = NodeDisks.refused("the Docker daemon is remote");
+    void reportsReasonWhenUnsupported() {
+        NodeDisks disks = NodeDisks.unsupported("the Docker daemon is remote");
 
-        assertThat(disks.refusal(new DiskImpairment.Full())).contains("the Docker daemon is remote");
-        assertThat(disks.lossRefusal()).contains("the Docker daemon is remote");
+        assertThat(disks.unsupportedReason(new DiskImpairment.Full())).contains("the Docker daemon is remote");
+        assertThat(disks.lossUnsupportedReason()).contains("the Docker daemon is remote");
         assertThat(disks.data(N1)).isEmpty();
     }
 }

@@ -42,7 +42,7 @@ final class VolumeTest {
     }
 
     @Test
-    void losesWhatWasWrittenSinceTheSync() throws IOException {
+    void losesWritesSinceLastSync() throws IOException {
         long file = volume.create("/log", 0600, false, ALIVE);
         write(file, "durable", 0);
         volume.sync(file, true, ALIVE);
@@ -66,7 +66,7 @@ final class VolumeTest {
     }
 
     @Test
-    void keepsWhatWasWrittenBackOrWrittenSynchronously() throws IOException {
+    void keepsWrittenBackAndSynchronousWrites() throws IOException {
         write(volume.create("/back", 0600, false, ALIVE), "kept", 0);
         volume.writeBack();
         write(volume.create("/young", 0600, false, ALIVE), "gone", 0);
@@ -81,7 +81,7 @@ final class VolumeTest {
     }
 
     @Test
-    void writesNothingBackWhileNoSyncEnds() throws IOException {
+    void suspendsWriteBackWhileFsyncIsStalled() throws IOException {
         write(volume.create("/f", 0600, false, ALIVE), "gone", 0);
         volume.writeBack();
         volume.impair(new DiskImpairment.SlowSync(Duration.ofMinutes(1)));
@@ -93,7 +93,7 @@ final class VolumeTest {
     }
 
     @Test
-    void takesAFileOfAnOldNumberForANewOne() throws IOException {
+    void treatsReusedInodeAsNewFile() throws IOException {
         long old = volume.create("/a", 0600, false, ALIVE);
         write(old, "0123456789", 0);
         volume.sync(old, false, ALIVE);
@@ -108,10 +108,10 @@ final class VolumeTest {
 
     /** The kernel deletes some files shortly after the node that had them open was killed. */
     @Test
-    void losesPowerWhileFilesComeAndGo() throws Exception {
-        AtomicBoolean over = new AtomicBoolean();
+    void losesPowerDuringConcurrentCreatesAndDeletes() throws Exception {
+        AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
-            while (!over.get()) {
+            while (!done.get()) {
                 unchecked(() -> {
                     volume.close(volume.create("/f", 0600, false, ALIVE));
                     volume.createDirectory("/d", 0700, ALIVE);
@@ -127,57 +127,57 @@ final class VolumeTest {
             assertThat(volume.loseUnsynced()).isZero();
         }
 
-        over.set(true);
+        done.set(true);
         changes.get(60, TimeUnit.SECONDS);
     }
 
     /** Compares the volume with a trivial model: the current content of the file, and its content at the last sync. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void behavesLikeAModelOfTwoCopiesOfTheFile(long seed) throws IOException {
+    void matchesModelOfCurrentAndDurableContent(long seed) throws IOException {
         Random random = new Random(seed);
         long file = volume.create("/f", 0600, false, ALIVE);
-        byte[] now = new byte[0];
-        byte[] durable = now;
+        byte[] current = new byte[0];
+        byte[] durable = current;
         for (int step = 0; step < 400; step++) {
             switch (random.nextInt(8)) {
                 case 0 -> {
-                    now = Arrays.copyOf(now, random.nextInt(30_000));
-                    volume.resize(file, now.length, ALIVE);
+                    current = Arrays.copyOf(current, random.nextInt(30_000));
+                    volume.resize(file, current.length, ALIVE);
                 }
                 case 1 -> {
                     volume.sync(file, random.nextBoolean(), ALIVE);
-                    durable = now.clone();
+                    durable = current.clone();
                 }
                 case 2 -> {
                     volume.loseUnsynced();
-                    now = durable.clone();
+                    current = durable.clone();
                 }
                 case 3 -> {
                     volume.reserve(file, 20_000, ALIVE);
-                    now = Arrays.copyOf(now, Math.max(now.length, 20_000));
+                    current = Arrays.copyOf(current, Math.max(current.length, 20_000));
                 }
                 default -> {
                     byte[] bytes = new byte[1 + random.nextInt(9_000)];
                     random.nextBytes(bytes);
                     int offset = random.nextInt(25_000);
                     volume.write(file, ByteBuffer.wrap(bytes), offset, ALIVE);
-                    now = Arrays.copyOf(now, Math.max(now.length, offset + bytes.length));
-                    System.arraycopy(bytes, 0, now, offset, bytes.length);
+                    current = Arrays.copyOf(current, Math.max(current.length, offset + bytes.length));
+                    System.arraycopy(bytes, 0, current, offset, bytes.length);
                 }
             }
-            assertThat(Files.readAllBytes(root.resolve("f"))).as("step " + step).isEqualTo(now);
+            assertThat(Files.readAllBytes(root.resolve("f"))).as("step " + step).isEqualTo(current);
         }
     }
 
     @Test
-    void refusesEveryWriteWhenFullAndReadsOn() throws IOException {
+    void rejectsWritesButServesReadsWhenFull() throws IOException {
         long file = volume.create("/f", 0600, false, ALIVE);
         write(file, "before", 0);
         long impairment = volume.impair(new DiskImpairment.Full());
 
-        refused(Reason.NO_SPACE, () -> write(file, "x", 0));
-        refused(Reason.NO_SPACE, () -> volume.create("/g", 0600, false, ALIVE));
+        assertRejected(Reason.NO_SPACE, () -> write(file, "x", 0));
+        assertRejected(Reason.NO_SPACE, () -> volume.create("/g", 0600, false, ALIVE));
 
         assertThat(read(file)).isEqualTo("before");
         assertThat(volume.full()).isTrue();
@@ -188,20 +188,20 @@ final class VolumeTest {
     }
 
     @Test
-    void refusesEveryChangeWhenReadOnly() throws IOException {
+    void rejectsChangesWhenReadOnly() throws IOException {
         long file = volume.create("/f", 0600, false, ALIVE);
         long impairment = volume.impair(new DiskImpairment.ReadOnly());
 
-        refused(Reason.READ_ONLY, () -> write(file, "x", 0));
-        refused(Reason.READ_ONLY, () -> volume.remove("/f", ALIVE));
-        refused(Reason.READ_ONLY, () -> volume.open("/f", true, false, ALIVE));
+        assertRejected(Reason.READ_ONLY, () -> write(file, "x", 0));
+        assertRejected(Reason.READ_ONLY, () -> volume.remove("/f", ALIVE));
+        assertRejected(Reason.READ_ONLY, () -> volume.open("/f", true, false, ALIVE));
         volume.sync(file, true, ALIVE);
 
         assertThat(volume.affected(impairment)).isEqualTo(3);
     }
 
     @Test
-    void holdsAHungWriteUntilItIsHealed() throws Exception {
+    void blocksWriteUntilHungDiskIsHealed() throws Exception {
         long file = volume.create("/f", 0600, false, ALIVE);
         long impairment = volume.impair(new DiskImpairment.Hung());
         CompletableFuture<Integer> write = CompletableFuture.supplyAsync(() -> unchecked(() -> write(file, "late", 0)));
@@ -215,7 +215,7 @@ final class VolumeTest {
     }
 
     @Test
-    void holdsASyncForAnImpairmentThatBeganWhileItWaited() throws Exception {
+    void appliesImpairmentThatStartsWhileSyncIsBlocked() throws Exception {
         long file = volume.create("/f", 0600, false, ALIVE);
         write(file, "lost", 0);
         DiskImpairment.SlowSync slow = new DiskImpairment.SlowSync(Duration.ofMinutes(1));
@@ -238,7 +238,7 @@ final class VolumeTest {
     @Test
     void slowsTheDataFileAndNotTheLog() throws Exception {
         long file = volume.create("/f", 0600, false, ALIVE);
-        long slow = volume.impair(new DiskImpairment.SlowState(Duration.ofMinutes(1)));
+        long slow = volume.impair(new DiskImpairment.SlowDbSync(Duration.ofMinutes(1)));
 
         volume.sync(file, true, Operation.SYNC, ALIVE);
         CompletableFuture<Integer> state = CompletableFuture.supplyAsync(() -> unchecked(() -> {
@@ -256,13 +256,13 @@ final class VolumeTest {
         long file = volume.create("/f", 0600, false, ALIVE);
         volume.impair(new DiskImpairment.Hung());
 
-        refused(Reason.INTERRUPTED, () -> volume.write(file, ByteBuffer.wrap(new byte[1]), 0, () -> true));
+        assertRejected(Reason.INTERRUPTED, () -> volume.write(file, ByteBuffer.wrap(new byte[1]), 0, () -> true));
 
         assertThat(root.resolve("f")).isEmptyFile();
     }
 
     @Test
-    void countsWhatItHoldsUp() throws IOException {
+    void countsDelayedOperations() throws IOException {
         long file = volume.create("/f", 0600, false, ALIVE);
         long slow = volume.impair(new DiskImpairment.SlowSync(Duration.ofMillis(5)));
         long throttled = volume.impair(new DiskImpairment.Throttled(200));
@@ -290,8 +290,8 @@ final class VolumeTest {
         return new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
     }
 
-    private static void refused(Reason reason, ThrowingCallable deed) {
-        assertThatThrownBy(deed)
+    private static void assertRejected(Reason reason, ThrowingCallable operation) {
+        assertThatThrownBy(operation)
                 .isInstanceOfSatisfying(
                         RefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
@@ -300,9 +300,9 @@ final class VolumeTest {
         int run() throws IOException;
     }
 
-    private static int unchecked(DiskOperation deed) {
+    private static int unchecked(DiskOperation operation) {
         try {
-            return deed.run();
+            return operation.run();
         } catch (IOException e) {
             throw new AssertionError(e);
         }

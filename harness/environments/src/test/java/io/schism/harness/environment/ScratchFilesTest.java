@@ -12,39 +12,39 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 final class ScratchFilesTest {
     @TempDir
-    Path place;
+    Path tempDirectory;
 
     @Test
-    void removesWhatADeadProcessLeftAndNothingElse() throws IOException, InterruptedException {
+    void removesOnlyFilesOfDeadProcesses() throws IOException, InterruptedException {
         Process dead = new ProcessBuilder("true").start();
         dead.waitFor();
-        Path left = Files.createDirectory(place.resolve("schism-image-" + dead.pid() + "-1"));
-        Files.createDirectory(left.resolve("runtime"));
-        Files.writeString(left.resolve("runtime").resolve("modules"), "x");
-        Path alive = Files.createFile(
-                place.resolve("schism-snapshot-" + ProcessHandle.current().pid() + "-1.db"));
-        Path foreign = Files.createFile(place.resolve("schism-notes.txt"));
+        Path orphan = Files.createDirectory(tempDirectory.resolve("schism-image-" + dead.pid() + "-1"));
+        Files.createDirectory(orphan.resolve("runtime"));
+        Files.writeString(orphan.resolve("runtime").resolve("modules"), "x");
+        Path inUse = Files.createFile(tempDirectory.resolve(
+                "schism-snapshot-" + ProcessHandle.current().pid() + "-1.db"));
+        Path unrelated = Files.createFile(tempDirectory.resolve("schism-notes.txt"));
 
-        assertThat(ScratchFiles.removeOfTheDead(place)).containsExactly("removed " + left);
+        assertThat(ScratchFiles.removeOrphans(tempDirectory)).containsExactly("removed " + orphan);
 
-        assertThat(left).doesNotExist();
-        assertThat(alive).exists();
-        assertThat(foreign).exists();
+        assertThat(orphan).doesNotExist();
+        assertThat(inUse).exists();
+        assertThat(unrelated).exists();
     }
 
     @Test
-    void namesTellWhichProcessMadeThem() throws IOException {
+    void includesPidInFileNames() throws IOException {
         Path file = ScratchFiles.file("output", ".log");
-        Path folder = ScratchFiles.folder("image");
+        Path directory = ScratchFiles.directory("image");
         try {
             String pid = "-" + ProcessHandle.current().pid() + "-";
             assertThat(file.getFileName().toString())
                     .startsWith("schism-output" + pid)
                     .endsWith(".log");
-            assertThat(folder.getFileName().toString()).startsWith("schism-image" + pid);
+            assertThat(directory.getFileName().toString()).startsWith("schism-image" + pid);
         } finally {
             Files.delete(file);
-            Files.delete(folder);
+            Files.delete(directory);
         }
     }
 }

@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 
 class ImpairmentTest {
     private static final long MS = 1_000_000;
-    private static final int MANY = 2_000;
+    private static final int PACKETS = 2_000;
 
     @Test
-    void delaysAsAskedAndKeepsTheOrder() {
+    void delaysWithinJitterAndPreservesOrder() {
         Impairment delay = Impairment.delay(50 * MS, 10 * MS, 0.25, new SplittableRandom(7));
         long last = 0;
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < PACKETS; i++) {
             long now = i * MS / 10;
             PacketTreatment treatment = treatment();
-            assertThat(delay.on("a", now, treatment)).isTrue();
+            assertThat(delay.apply("a", now, treatment)).isTrue();
             assertThat(treatment.delay()).isBetween(40 * MS, 60 * MS);
             assertThat(now + treatment.delay()).isGreaterThanOrEqualTo(last);
             last = now + treatment.delay();
@@ -29,7 +29,7 @@ class ImpairmentTest {
     }
 
     @Test
-    void delaysOfNeighboursDifferLessTheMoreTheyAreCorrelated() {
+    void correlationKeepsConsecutiveDelaysClose() {
         assertThat(spread(0.95)).isLessThan(spread(0) / 4);
     }
 
@@ -40,89 +40,89 @@ class ImpairmentTest {
         Impairment delay = Impairment.delay(50 * MS, 10 * MS, correlation, new SplittableRandom(7));
         double sum = 0;
         long last = 0;
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < PACKETS; i++) {
             PacketTreatment treatment = treatment();
-            delay.on("a", i * 1_000 * MS, treatment);
-            sum += i < MANY / 2 ? 0 : Math.abs(treatment.delay() - last);
+            delay.apply("a", i * 1_000 * MS, treatment);
+            sum += i < PACKETS / 2 ? 0 : Math.abs(treatment.delay() - last);
             last = treatment.delay();
         }
         return sum;
     }
 
     @Test
-    void aSlowLineTakesTimeForEveryByteAndQueuesPackets() {
+    void rateLimitQueuesPacketsAndDropsOverflow() {
         int bytes = treatment().packet().bytes().length;
         Impairment line = Impairment.rate(1_000L * bytes); // one packet per millisecond
         for (int i = 1; i <= 10; i++) {
             PacketTreatment treatment = treatment();
-            assertThat(line.on("a", 0, treatment)).isTrue();
+            assertThat(line.apply("a", 0, treatment)).isTrue();
             assertThat(treatment.delay()).isEqualTo(i * MS);
         }
         PacketTreatment other = treatment();
-        line.on("b", 0, other);
+        line.apply("b", 0, other);
         assertThat(other.delay()).as("each link has its own queue").isEqualTo(MS);
         for (int i = 11; i <= 501; i++) {
-            line.on("a", 0, treatment());
+            line.apply("a", 0, treatment());
         }
         PacketTreatment tooMany = treatment();
-        assertThat(line.on("a", 0, tooMany)).isTrue();
-        assertThat(tooMany.lost()).as("the queue is full").isTrue();
+        assertThat(line.apply("a", 0, tooMany)).isTrue();
+        assertThat(tooMany.dropped()).as("the queue is full").isTrue();
         PacketTreatment later = treatment();
-        line.on("a", 1_000 * MS, later);
+        line.apply("a", 1_000 * MS, later);
         assertThat(later.delay()).as("the queue has drained").isEqualTo(MS);
     }
 
     @Test
-    void letsTheShareAskedForOvertakeWhatWaits() {
+    void reordersConfiguredFraction() {
         Impairment reorder = Impairment.reorder(0.2, 10 * MS, new SplittableRandom(7));
         int overtaking = 0;
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < PACKETS; i++) {
             PacketTreatment treatment = treatment();
-            boolean told = reorder.on("a", i * MS, treatment);
-            overtaking += told ? 1 : 0;
-            assertThat(told && treatment.delay() > 0).isFalse();
+            boolean overtook = reorder.apply("a", i * MS, treatment);
+            overtaking += overtook ? 1 : 0;
+            assertThat(overtook && treatment.delay() > 0).isFalse();
         }
-        assertThat(overtaking).isBetween(MANY * 15 / 100, MANY * 25 / 100);
+        assertThat(overtaking).isBetween(PACKETS * 15 / 100, PACKETS * 25 / 100);
     }
 
     @Test
     void countsOnlyPacketsThatOvertookAnother() {
         Impairment reorder = Impairment.reorder(0.5, MS, new SplittableRandom(7));
-        for (int i = 0; i < MANY; i++) {
-            assertThat(reorder.on("a", i * 1_000 * MS, treatment())).isFalse();
+        for (int i = 0; i < PACKETS; i++) {
+            assertThat(reorder.apply("a", i * 1_000 * MS, treatment())).isFalse();
         }
     }
 
     @Test
-    void doublesAndDamagesTheShareAskedFor() {
+    void duplicatesAndCorruptsConfiguredFraction() {
         Impairment duplicate = Impairment.duplicate(0.3, new SplittableRandom(7));
         Impairment corrupt = Impairment.corrupt(0.1, new SplittableRandom(8));
         int copies = 0;
-        int damaged = 0;
-        for (int i = 0; i < MANY; i++) {
+        int corrupted = 0;
+        for (int i = 0; i < PACKETS; i++) {
             PacketTreatment treatment = treatment();
-            assertThat(duplicate.on("a", i, treatment)).isEqualTo(treatment.copies() == 1);
+            assertThat(duplicate.apply("a", i, treatment)).isEqualTo(treatment.copies() == 1);
             copies += treatment.copies();
-            assertThat(corrupt.on("a", i, treatment)).isEqualTo(treatment.changed() != null);
-            damaged += treatment.changed() == null ? 0 : 1;
+            assertThat(corrupt.apply("a", i, treatment)).isEqualTo(treatment.changed() != null);
+            corrupted += treatment.changed() == null ? 0 : 1;
         }
-        assertThat(copies).isBetween(MANY * 25 / 100, MANY * 35 / 100);
-        assertThat(damaged).isBetween(MANY * 7 / 100, MANY * 13 / 100);
+        assertThat(copies).isBetween(PACKETS * 25 / 100, PACKETS * 35 / 100);
+        assertThat(corrupted).isBetween(PACKETS * 7 / 100, PACKETS * 13 / 100);
     }
 
     @Test
-    void damagesOneBitBehindTheHeaderOfACopy() {
+    void flipsOnePayloadBitInCopy() {
         Impairment corrupt = Impairment.corrupt(1, new SplittableRandom(7));
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < PACKETS; i++) {
             PacketTreatment treatment = treatment();
             byte[] sent = treatment.packet().bytes().clone();
-            corrupt.on("a", i, treatment);
+            corrupt.apply("a", i, treatment);
             byte[] changed = treatment.changed();
             int bits = 0;
-            for (int place = 0; place < sent.length; place++) {
-                int difference = Integer.bitCount((sent[place] ^ changed[place]) & 0xff);
+            for (int offset = 0; offset < sent.length; offset++) {
+                int difference = Integer.bitCount((sent[offset] ^ changed[offset]) & 0xff);
                 bits += difference;
-                assertThat(place >= 20 || difference == 0).isTrue();
+                assertThat(offset >= 20 || difference == 0).isTrue();
             }
             assertThat(bits).isEqualTo(1);
             assertThat(treatment.packet().bytes()).isEqualTo(sent);
@@ -130,15 +130,15 @@ class ImpairmentTest {
     }
 
     @Test
-    void drawsTheSameFromTheSameSeed() {
-        assertThat(drawn(11)).isEqualTo(drawn(11)).isNotEqualTo(drawn(12));
+    void isDeterministicForSeed() {
+        assertThat(decisions(11)).isEqualTo(decisions(11)).isNotEqualTo(decisions(12));
     }
 
-    private static List<Boolean> drawn(long seed) {
+    private static List<Boolean> decisions(long seed) {
         Impairment impairment = Impairment.parse(new String[] {"duplicate", "0.5"}, seed);
         List<Boolean> hits = new ArrayList<>();
         for (int i = 0; i < 64; i++) {
-            hits.add(impairment.on("a", i, treatment()));
+            hits.add(impairment.apply("a", i, treatment()));
         }
         return hits;
     }
@@ -148,13 +148,13 @@ class ImpairmentTest {
         ImpairedLinks links = new ImpairedLinks(
                 Set.of("10.0.0.1"), Set.of("10.0.0.9"), Impairment.parse(new String[] {"duplicate", "1"}, 1));
         for (QueuedPacket packet : List.of(packet(1, 2), packet(2, 9), packet(2, 1), packet(9, 2), packet(3, 4))) {
-            links.on(0, new PacketTreatment(packet));
+            links.apply(0, new PacketTreatment(packet));
         }
         assertThat(links.hits().get()).isEqualTo(2);
     }
 
     @Test
-    void refusesAnUnknownImpairment() {
+    void rejectsUnknownImpairment() {
         assertThatThrownBy(() -> Impairment.parse(new String[] {"season"}, 1)).hasMessage("unknown impairment: season");
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Compares messages with bytes derived by hand from the kernel headers, for a little-endian machine. */
 class QueueMessagesTest {
     @BeforeEach
-    void theBytesBelowAreOfThisOrder() {
+    void assumeLittleEndian() {
         assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN, "needs a little-endian machine");
     }
 
@@ -25,15 +25,15 @@ class QueueMessagesTest {
     }
 
     @Test
-    void asksForWholePackets() {
+    void requestsWholePackets() {
         assertThat(hex(QueueMessages.copyWhole(23)))
                 .isEqualTo("20000000" + "0203" + "0500" + "0000000000000000" + "0000" + "0017" + "09000200" + "0000ffff"
                         + "02" + "000000");
     }
 
     @Test
-    void asksForPacketsToPassWhenTheQueueIsFull() {
-        assertThat(hex(QueueMessages.room(23, 4096)))
+    void requestsFailOpenWhenQueueIsFull() {
+        assertThat(hex(QueueMessages.maxLength(23, 4096)))
                 .endsWith("08000300" + "00001000" + "08000400" + "00000001" + "08000500" + "00000001");
     }
 
@@ -48,7 +48,7 @@ class QueueMessagesTest {
     }
 
     @Test
-    void readsPacketsAndSkipsWhatItDoesNotKnow() {
+    void decodesPacketsAndSkipsUnknownAttributes() {
         byte[] received = HexFormat.of()
                 .parseHex("30000000" + "0003" + "0000" + "0000000000000000" + "0200" + "0017" + "0b000100" + "00000009"
                         + "080001" + "00" + "08000300" + "00000001" + "06000a80" + "4500" + "0000"
@@ -64,17 +64,17 @@ class QueueMessagesTest {
     }
 
     @Test
-    void survivesWhatIsCutOff() {
+    void ignoresTruncatedMessages() {
         assertThat(QueueMessages.packets(new byte[64], 64)).isEmpty();
         assertThat(QueueMessages.packets(new byte[3], 3)).isEmpty();
     }
 
     @Test
-    void readsTheKernelsAnswer() {
-        byte[] refused = HexFormat.of()
+    void decodesAcknowledgement() {
+        byte[] rejection = HexFormat.of()
                 .parseHex("24000000" + "0200" + "0000" + "0000000000000000" + "ffffffff" + "00".repeat(16));
-        assertThat(QueueMessages.answer(refused, refused.length)).isEqualTo(1);
-        assertThat(QueueMessages.answer(new byte[20], 20)).isEqualTo(-1);
+        assertThat(QueueMessages.decodeAck(rejection, rejection.length)).isEqualTo(1);
+        assertThat(QueueMessages.decodeAck(new byte[20], 20)).isEqualTo(-1);
     }
 
     private static String hex(byte[] bytes) {

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
  */
 public final class ClusterModel {
     /** The limit that lets a set of nodes fit into the bits of an int. */
-    private static final int MOST_NODES = 31;
+    private static final int MAX_NODES = 31;
 
     /** The interval between client writes under load, in nanoseconds. */
-    private static final long CLIENT_WRITES = Duration.ofMillis(5).toNanos();
+    private static final long CLIENT_WRITE_INTERVAL = Duration.ofMillis(5).toNanos();
 
     /**
      * Estimated from the logs of 126 Ratis 3.3.0 elections: 32 started at the node with the shorter log, and by
@@ -24,41 +24,41 @@ public final class ClusterModel {
     final Protocol protocol;
     final int nodes;
     final long heartbeat;
-    final long shortest;
-    final long longest;
+    final long minTimeout;
+    final long maxTimeout;
     boolean preVote;
     boolean checkQuorum;
     boolean busy;
     double differentLogs;
-    Network network = Network.alike(Delay.of(Duration.ofNanos(250_000)));
+    Network network = Network.uniform(Delay.of(Duration.ofNanos(250_000)));
     double loss;
     Delay disk = Delay.atLeast(Duration.ofNanos(500_000), Duration.ofMillis(1));
     double drift;
 
-    private ClusterModel(Protocol protocol, int nodes, Duration heartbeat, Duration shortest, Duration longest) {
-        if (nodes < 2 || nodes > MOST_NODES) {
-            throw new IllegalArgumentException("nodes (" + nodes + ") must be 2 to " + MOST_NODES);
+    private ClusterModel(Protocol protocol, int nodes, Duration heartbeat, Duration minTimeout, Duration maxTimeout) {
+        if (nodes < 2 || nodes > MAX_NODES) {
+            throw new IllegalArgumentException("nodes (" + nodes + ") must be 2 to " + MAX_NODES);
         }
         if (heartbeat.isNegative() || heartbeat.isZero()) {
             throw new IllegalArgumentException("the heartbeat (" + heartbeat.toMillis() + " ms) must be positive");
         }
-        if (shortest.compareTo(heartbeat) <= 0 || longest.compareTo(shortest) < 0) {
-            throw new IllegalArgumentException("the election timeout (" + shortest.toMillis() + " to "
-                    + longest.toMillis() + " ms) must be longer than a heartbeat (" + heartbeat.toMillis() + " ms)");
+        if (minTimeout.compareTo(heartbeat) <= 0 || maxTimeout.compareTo(minTimeout) < 0) {
+            throw new IllegalArgumentException("the election timeout (" + minTimeout.toMillis() + " to "
+                    + maxTimeout.toMillis() + " ms) must be longer than a heartbeat (" + heartbeat.toMillis() + " ms)");
         }
         this.protocol = protocol;
         this.nodes = nodes;
         this.heartbeat = heartbeat.toNanos();
-        this.shortest = shortest.toNanos();
-        this.longest = longest.toNanos();
+        this.minTimeout = minTimeout.toNanos();
+        this.maxTimeout = maxTimeout.toNanos();
     }
 
     private ClusterModel(ClusterModel other) {
         protocol = other.protocol;
         nodes = other.nodes;
         heartbeat = other.heartbeat;
-        shortest = other.shortest;
-        longest = other.longest;
+        minTimeout = other.minTimeout;
+        maxTimeout = other.maxTimeout;
         preVote = other.preVote;
         checkQuorum = other.checkQuorum;
         busy = other.busy;
@@ -74,8 +74,8 @@ public final class ClusterModel {
      * {@code longest}, and the heartbeat interval is half of {@code shortest}. Pre-vote, CheckQuorum and client load
      * are off.
      */
-    public static ClusterModel paper(int nodes, Duration shortest, Duration longest) {
-        return new ClusterModel(Protocol.RAFT, nodes, shortest.dividedBy(2), shortest, longest);
+    public static ClusterModel paper(int nodes, Duration minTimeout, Duration maxTimeout) {
+        return new ClusterModel(Protocol.RAFT, nodes, minTimeout.dividedBy(2), minTimeout, maxTimeout);
     }
 
     /**
@@ -88,8 +88,8 @@ public final class ClusterModel {
                     "the election timeout (" + electionTimeout.toMillis() + " ms) must be at least five heartbeats ("
                             + heartbeat.toMillis() + " ms each); etcd requires this");
         }
-        Duration longest = electionTimeout.multipliedBy(2).minus(heartbeat);
-        return new ClusterModel(Protocol.ETCD, nodes, heartbeat, electionTimeout, longest).asReleased();
+        Duration maxTimeout = electionTimeout.multipliedBy(2).minus(heartbeat);
+        return new ClusterModel(Protocol.ETCD, nodes, heartbeat, electionTimeout, maxTimeout).withProductionDefaults();
     }
 
     /**
@@ -98,63 +98,63 @@ public final class ClusterModel {
      */
     public static ClusterModel ratis(int nodes, Duration heartbeat, Duration electionTimeout) {
         return new ClusterModel(Protocol.RATIS, nodes, heartbeat, heartbeat.multipliedBy(2), electionTimeout)
-                .asReleased()
+                .withProductionDefaults()
                 .withDifferentLogs(RATIS_DIFFERENT_LOGS);
     }
 
-    private ClusterModel asReleased() {
+    private ClusterModel withProductionDefaults() {
         return withPreVote(true).withCheckQuorum(true).withClients(true);
     }
 
     /** Sets whether nodes use pre-vote, which keeps a node that cannot win from disrupting the cluster. */
-    public ClusterModel withPreVote(boolean asked) {
-        return changed(copy -> copy.preVote = asked);
+    public ClusterModel withPreVote(boolean enabled) {
+        return copyWith(copy -> copy.preVote = enabled);
     }
 
     /**
      * Sets whether CheckQuorum is on: a leader steps down if it does not hear from a majority, and followers with a
      * live leader ignore candidates. It is always on in etcd and Ratis.
      */
-    public ClusterModel withCheckQuorum(boolean checked) {
-        return changed(copy -> copy.checkQuorum = checked);
+    public ClusterModel withCheckQuorum(boolean enabled) {
+        return copyWith(copy -> copy.checkQuorum = enabled);
     }
 
     /** Sets whether clients write continuously. Without clients, followers receive only heartbeats. */
-    public ClusterModel withClients(boolean writing) {
-        return changed(copy -> copy.busy = writing);
+    public ClusterModel withClients(boolean enabled) {
+        return copyWith(copy -> copy.busy = enabled);
     }
 
     /**
      * Sets the fraction of leader failures in which the last entry has reached only a bare majority, so that the
      * remaining nodes cannot win the election.
      */
-    public ClusterModel withDifferentLogs(double share) {
-        if (share != 1) {
-            checkShare("different logs", share);
+    public ClusterModel withDifferentLogs(double fraction) {
+        if (fraction != 1) {
+            checkFraction("different logs", fraction);
         }
-        return changed(copy -> copy.differentLogs = share);
+        return copyWith(copy -> copy.differentLogs = fraction);
     }
 
     /** Sets the network latencies. */
     public ClusterModel withNetwork(Network other) {
-        return changed(copy -> copy.network = other);
+        return copyWith(copy -> copy.network = other);
     }
 
     /** Sets the packet loss rate. TCP retransmits a lost message after 200 ms, and later messages wait for it. */
-    public ClusterModel withLoss(double share) {
-        checkShare("loss", share);
-        return changed(copy -> copy.loss = share);
+    public ClusterModel withLoss(double fraction) {
+        checkFraction("loss", fraction);
+        return copyWith(copy -> copy.loss = fraction);
     }
 
     /** Sets the duration of the fsync that a node needs before it votes, campaigns or acknowledges an entry. */
     public ClusterModel withDisk(Delay write) {
-        return changed(copy -> copy.disk = write);
+        return copyWith(copy -> copy.disk = write);
     }
 
     /** Sets the maximum clock drift. With 0.01, each node's clock runs up to 1% fast or slow. */
-    public ClusterModel withDrift(double share) {
-        checkShare("drift", share);
-        return changed(copy -> copy.drift = share);
+    public ClusterModel withDrift(double fraction) {
+        checkFraction("drift", fraction);
+        return copyWith(copy -> copy.drift = fraction);
     }
 
     /** Returns the number of voting nodes. */
@@ -164,12 +164,12 @@ public final class ClusterModel {
 
     /** Returns the election timeout as users configure it: the upper bound for Ratis, otherwise the lower bound. */
     public Duration electionTimeout() {
-        return Duration.ofNanos(protocol == Protocol.RATIS ? longest : shortest);
+        return Duration.ofNanos(protocol == Protocol.RATIS ? maxTimeout : minTimeout);
     }
 
     /** Returns the interval between the leader's messages to a follower, in nanoseconds. */
     long timeBetweenMessages() {
-        return busy ? Math.min(CLIENT_WRITES, heartbeat) : heartbeat;
+        return busy ? Math.min(CLIENT_WRITE_INTERVAL, heartbeat) : heartbeat;
     }
 
     /** Returns the quorum size. */
@@ -177,15 +177,15 @@ public final class ClusterModel {
         return nodes / 2 + 1;
     }
 
-    private ClusterModel changed(Consumer<ClusterModel> change) {
+    private ClusterModel copyWith(Consumer<ClusterModel> change) {
         ClusterModel copy = new ClusterModel(this);
         change.accept(copy);
         return copy;
     }
 
-    private static void checkShare(String name, double share) {
-        if (!(share >= 0 && share < 1)) {
-            throw new IllegalArgumentException(name + " (" + share + ") must be at least 0 and below 1");
+    private static void checkFraction(String name, double fraction) {
+        if (!(fraction >= 0 && fraction < 1)) {
+            throw new IllegalArgumentException(name + " (" + fraction + ") must be at least 0 and below 1");
         }
     }
 }

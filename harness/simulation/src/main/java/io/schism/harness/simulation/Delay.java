@@ -9,21 +9,21 @@ import java.util.SplittableRandom;
 @FunctionalInterface
 public interface Delay {
     /** The initial retransmission timeout, in nanoseconds. */
-    long RESEND = 200_000_000;
+    long RETRANSMIT_TIMEOUT_NANOS = 200_000_000;
 
     /** Samples a duration, in nanoseconds. */
-    long draw(SplittableRandom random);
+    long sample(SplittableRandom random);
 
     /**
      * Returns this delay with retransmissions for the given packet loss rate. Linux retransmits a small lost packet
      * after 200 ms and doubles the timeout on each further loss.
      */
-    default Delay withLoss(double share) {
-        return share == 0
+    default Delay withLoss(double lossRate) {
+        return lossRate == 0
                 ? this
                 : random -> {
-                    long time = draw(random);
-                    for (long wait = RESEND; random.nextDouble() < share; wait *= 2) {
+                    long time = sample(random);
+                    for (long wait = RETRANSMIT_TIMEOUT_NANOS; random.nextDouble() < lossRate; wait *= 2) {
                         time += wait;
                     }
                     return time;
@@ -32,31 +32,31 @@ public interface Delay {
 
     /** Returns a constant delay. */
     static Delay of(Duration time) {
-        long nanos = notNegative(time);
+        long nanos = requireNonNegative(time);
         return random -> nanos;
     }
 
     /** Returns a uniform distribution between the two bounds, inclusive. */
-    static Delay between(Duration least, Duration most) {
-        long from = notNegative(least);
-        long range = notNegative(most) - from;
+    static Delay between(Duration min, Duration max) {
+        long from = requireNonNegative(min);
+        long range = requireNonNegative(max) - from;
         if (range < 0) {
             throw new IllegalArgumentException(
-                    "the minimum delay (" + least + ") must not exceed the maximum (" + most + ")");
+                    "the minimum delay (" + min + ") must not exceed the maximum (" + max + ")");
         }
         return random -> from + random.nextLong(range + 1);
     }
 
     /** Returns {@code least} plus an exponentially distributed time with the given mean. */
-    static Delay atLeast(Duration least, Duration mean) {
-        long from = notNegative(least);
-        double more = notNegative(mean);
-        return random -> from - (long) (more * StrictMath.log(1 - random.nextDouble()));
+    static Delay atLeast(Duration min, Duration mean) {
+        long from = requireNonNegative(min);
+        double meanNanos = requireNonNegative(mean);
+        return random -> from - (long) (meanNanos * StrictMath.log(1 - random.nextDouble()));
     }
 
     /** Returns a distribution that picks uniformly from measured samples. */
     static Delay measured(Collection<Duration> samples) {
-        long[] nanos = samples.stream().mapToLong(Delay::notNegative).toArray();
+        long[] nanos = samples.stream().mapToLong(Delay::requireNonNegative).toArray();
         if (nanos.length == 0) {
             throw new IllegalArgumentException("no samples: measure at least one");
         }
@@ -64,7 +64,7 @@ public interface Delay {
         return random -> nanos[random.nextInt(nanos.length)];
     }
 
-    private static long notNegative(Duration time) {
+    private static long requireNonNegative(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("a delay (" + time + ") must not be negative");
         }

@@ -10,13 +10,13 @@ final class EtcdNode extends SimulatedNode {
     private final long tick;
     private long nextTick;
     private int elapsed;
-    private int patience;
+    private int randomizedTimeout;
     private long lastCheck;
 
     EtcdNode(Simulation simulation, int id) {
         super(simulation, id);
-        timeout = (int) (model.shortest / model.heartbeat);
-        tick = local(model.heartbeat);
+        timeout = (int) (model.minTimeout / model.heartbeat);
+        tick = toRealTime(model.heartbeat);
     }
 
     @Override
@@ -34,7 +34,7 @@ final class EtcdNode extends SimulatedNode {
         elapsed++;
         if (role == Role.LEADER) {
             checkQuorum();
-        } else if (elapsed >= patience) {
+        } else if (elapsed >= randomizedTimeout) {
             elapsed = 0;
             timedOut();
         }
@@ -46,7 +46,7 @@ final class EtcdNode extends SimulatedNode {
         }
         elapsed = 0;
         if (heardSince(lastCheck) < model.majority()) {
-            follow(term, NOBODY);
+            follow(term, NONE);
         }
         lastCheck = simulation.now();
     }
@@ -54,7 +54,7 @@ final class EtcdNode extends SimulatedNode {
     @Override
     void restartTimer() {
         elapsed = 0;
-        patience = timeout + simulation.random.nextInt(timeout);
+        randomizedTimeout = timeout + simulation.random.nextInt(timeout);
         lastCheck = simulation.now();
     }
 
@@ -64,33 +64,33 @@ final class EtcdNode extends SimulatedNode {
     }
 
     @Override
-    void judge(Message request) {
-        boolean real = request.kind() == Message.Kind.VOTE;
+    void handleVoteRequest(Message request) {
+        boolean isVote = request.kind() == Message.Kind.VOTE;
         boolean newer = request.term() > term;
-        if (newer && leader != NOBODY && elapsed < timeout) {
-            simulation.tell(Step.Kind.IGNORES, id, request.from(), request.term());
+        if (newer && leader != NONE && elapsed < timeout) {
+            simulation.emit(Step.Kind.IGNORES, id, request.from(), request.term());
             return;
         }
         if (request.term() < term) {
-            if (!real) {
-                answer(request, false);
+            if (!isVote) {
+                respond(request, false);
             }
             return;
         }
-        if (newer && real) {
-            follow(request.term(), NOBODY);
+        if (newer && isVote) {
+            follow(request.term(), NONE);
         }
-        boolean free = votedFor == request.from() || (votedFor == NOBODY && leader == NOBODY) || (newer && !real);
-        boolean granted = free && isUpToDate(request);
-        if (granted && real) {
+        boolean canVote = votedFor == request.from() || (votedFor == NONE && leader == NONE) || (newer && !isVote);
+        boolean granted = canVote && isUpToDate(request);
+        if (granted && isVote) {
             elapsed = 0;
         }
-        answer(request, granted);
+        respond(request, granted);
     }
 
     @Override
-    void lost() {
-        follow(term, NOBODY);
+    void onElectionLost() {
+        follow(term, NONE);
     }
 
     /** Always true, because etcd checks the quorum on ticks instead of on heartbeats. */

@@ -18,16 +18,16 @@ public final class LeaderPauses {
         SplittableRandom random = new SplittableRandom(seed);
         int elections = 0;
         for (int i = 0; i < trials; i++) {
-            elections += elects(model, pause, random.split()) ? 1 : 0;
+            elections += causesElection(model, pause, random.split()) ? 1 : 0;
         }
         return (double) elections / trials;
     }
 
     /** Returns the longest pause that caused no election in any trial, to within 1% of the election timeout. */
-    public static Duration riddenOut(ClusterModel model, int trials, long seed) {
+    public static Duration longestToleratedPause(ClusterModel model, int trials, long seed) {
         long step = Math.max(1, model.electionTimeout().toNanos() / 100);
         long harmless = 0;
-        long harmful = 2 * model.longest / step;
+        long harmful = 2 * model.maxTimeout / step;
         while (harmful - harmless > 1) {
             long middle = (harmless + harmful) / 2;
             if (elections(model, Duration.ofNanos(middle * step), trials, seed) == 0) {
@@ -39,16 +39,16 @@ public final class LeaderPauses {
         return Duration.ofNanos(harmless * step);
     }
 
-    private static boolean elects(ClusterModel model, Duration pause, SplittableRandom random) {
+    private static boolean causesElection(ClusterModel model, Duration pause, SplittableRandom random) {
         boolean[] elected = new boolean[1];
         Simulation simulation = new Simulation(
                 model, random, step -> elected[0] |= step.kind() == Step.Kind.LEADS, model.protocol::node);
         simulation.lead(0);
-        simulation.run(simulation.steadyTime());
+        simulation.run(simulation.warmUpTime());
         simulation.pause(0);
         simulation.run(pause, () -> elected[0]);
         simulation.resume(0);
         // A candidate whose votes are still in flight can win after the pause has ended.
-        return simulation.run(Duration.ofNanos(2 * model.longest), () -> elected[0]);
+        return simulation.run(Duration.ofNanos(2 * model.maxTimeout), () -> elected[0]);
     }
 }

@@ -12,11 +12,11 @@ package io.schism.harness.simulation;
 record Message(Kind kind, int from, int to, long term, boolean granted, long lastTerm, long lastIndex) {
     enum Kind {
         PRE_VOTE,
-        PRE_VOTE_ANSWER,
+        PRE_VOTE_RESPONSE,
         VOTE,
-        VOTE_ANSWER,
+        VOTE_RESPONSE,
         /** AppendEntries: a heartbeat from the leader, with any entries that the follower lacks. */
         APPEND,
-        CONFIRM
+        APPEND_RESPONSE
     }
 }

@@ -10,19 +10,19 @@ public interface Network {
     Delay link(int from, int to);
 
     /** Returns a network in which all links have the same latency. */
-    static Network alike(Delay delay) {
+    static Network uniform(Delay delay) {
         return (from, to) -> delay;
     }
 
     /**
      * Returns a network whose nodes are spread over several regions.
      *
-     * @param places the region of each node, numbered from 0
+     * @param regions the region of each node, numbered from 0
      * @param oneWay {@code oneWay.get(a).get(b)} is the latency from region a to region b
      */
-    static Network between(List<Integer> places, List<List<Duration>> oneWay) {
+    static Network between(List<Integer> regions, List<List<Duration>> oneWay) {
         List<List<Delay>> delays =
                 oneWay.stream().map(row -> row.stream().map(Delay::of).toList()).toList();
-        return (from, to) -> delays.get(places.get(from)).get(places.get(to));
+        return (from, to) -> delays.get(regions.get(from)).get(regions.get(to));
     }
 }

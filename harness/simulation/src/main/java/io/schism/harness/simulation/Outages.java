@@ -24,7 +24,7 @@ public record Outages(
         Times recovery,
         double severalRounds,
         double givenUp) {
-    private static final int PATIENCE = 100;
+    private static final int MAX_ELECTION_TIMEOUTS = 100;
 
     /**
      * The way in which the leader fails. A candidate need not wait for a dead node's vote, but must wait for an
@@ -51,7 +51,7 @@ public record Outages(
         }
         SplittableRandom random = new SplittableRandom(seed);
         long[][] times = new long[5][trials];
-        int several = 0;
+        int multiRoundTrials = 0;
         int givenUp = 0;
         for (int i = 0; i < trials; i++) {
             Trial trial = new Trial(model, way, random.split());
@@ -60,7 +60,7 @@ public record Outages(
             times[2][i] = trial.followed;
             times[3][i] = trial.served;
             times[4][i] = trial.served - trial.detected;
-            several += trial.candidacies > 1 ? 1 : 0;
+            multiRoundTrials += trial.candidacies > 1 ? 1 : 0;
             givenUp += trial.recovered ? 0 : 1;
         }
         return new Outages(
@@ -69,14 +69,14 @@ public record Outages(
                 new Times(times[2]),
                 new Times(times[3]),
                 new Times(times[4]),
-                (double) several / trials,
+                (double) multiRoundTrials / trials,
                 (double) givenUp / trials);
     }
 
     private static final class Trial {
         private final Simulation simulation;
-        private int lost = SimulatedNode.NOBODY;
-        private long lostAt;
+        private int failedLeader = SimulatedNode.NONE;
+        private long failedAt;
         private final boolean recovered;
         private int candidacies;
         private long detected = -1;
@@ -85,52 +85,53 @@ public record Outages(
         private long served = -1;
 
         private Trial(ClusterModel model, Way way, SplittableRandom random) {
-            simulation = new Simulation(model, random, this::see, model.protocol::node);
+            simulation = new Simulation(model, random, this::observe, model.protocol::node);
             simulation.lead(0);
-            simulation.run(simulation.steadyTime());
-            lostAt = simulation.now();
-            lost = simulation.leader().orElse(0);
-            lose(way);
+            simulation.run(simulation.warmUpTime());
+            failedAt = simulation.now();
+            failedLeader = simulation.leader().orElse(0);
+            failLeader(way);
             if (random.nextDouble() < model.differentLogs) {
-                simulation.scatterLogs(lost);
+                simulation.divergeLogs(failedLeader);
             }
-            Duration most = Duration.ofNanos(model.longest).multipliedBy(PATIENCE);
-            recovered = simulation.run(most, () -> served >= 0 && followed >= 0);
+            Duration limit = Duration.ofNanos(model.maxTimeout).multipliedBy(MAX_ELECTION_TIMEOUTS);
+            recovered = simulation.run(limit, () -> served >= 0 && followed >= 0);
             if (!recovered) {
-                detected = detected < 0 ? most.toNanos() : detected;
-                elected = elected < 0 ? most.toNanos() : elected;
-                followed = followed < 0 ? most.toNanos() : followed;
-                served = served < 0 ? most.toNanos() : served;
+                detected = detected < 0 ? limit.toNanos() : detected;
+                elected = elected < 0 ? limit.toNanos() : elected;
+                followed = followed < 0 ? limit.toNanos() : followed;
+                served = served < 0 ? limit.toNanos() : served;
             }
         }
 
-        private void lose(Way way) {
+        private void failLeader(Way way) {
             switch (way) {
-                case KILL -> simulation.kill(lost);
-                case PAUSE -> simulation.pause(lost);
+                case KILL -> simulation.kill(failedLeader);
+                case PAUSE -> simulation.pause(failedLeader);
                 case PARTITION -> {
                     for (int other = 0; other < simulation.model.nodes; other++) {
-                        if (other != lost) {
-                            simulation.cut(lost, other);
-                            simulation.cut(other, lost);
+                        if (other != failedLeader) {
+                            simulation.cut(failedLeader, other);
+                            simulation.cut(other, failedLeader);
                         }
                     }
                 }
             }
         }
 
-        private void see(Step step) {
-            if (lost == SimulatedNode.NOBODY || step.node() == lost) {
+        private void observe(Step step) {
+            if (failedLeader == SimulatedNode.NONE || step.node() == failedLeader) {
                 return;
             }
-            long time = step.nanos() - lostAt;
+            long time = step.nanos() - failedAt;
             switch (step.kind()) {
                 case ASKS, STANDS -> {
                     detected = detected < 0 ? time : detected;
                     candidacies += step.kind() == Step.Kind.STANDS && elected < 0 ? 1 : 0;
                 }
                 case LEADS -> elected = elected < 0 ? time : elected;
-                case FOLLOWS -> followed = followed < 0 && simulation.allFollow(step.other(), lost) ? time : followed;
+                case FOLLOWS ->
+                    followed = followed < 0 && simulation.allFollow(step.other(), failedLeader) ? time : followed;
                 case SERVES -> served = served < 0 ? time : served;
                 default -> {
                     // Other steps do not affect the statistics.

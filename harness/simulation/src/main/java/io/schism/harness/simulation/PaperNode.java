@@ -9,9 +9,9 @@ class PaperNode extends SimulatedNode {
     private long deadline;
 
     /** The time of the next scheduled deadline check. */
-    private long look = Long.MAX_VALUE;
+    private long nextCheck = Long.MAX_VALUE;
 
-    private long heard;
+    private long lastHeardLeader;
 
     PaperNode(Simulation simulation, int id) {
         super(simulation, id);
@@ -20,27 +20,27 @@ class PaperNode extends SimulatedNode {
     @Override
     void stop() {
         super.stop();
-        look = Long.MAX_VALUE;
+        nextCheck = Long.MAX_VALUE;
     }
 
     @Override
     final void restartTimer() {
-        long wait = model.shortest + simulation.random.nextLong(model.longest - model.shortest + 1);
-        deadline = simulation.now() + local(wait);
-        if (deadline < look) {
-            plan();
+        long wait = model.minTimeout + simulation.random.nextLong(model.maxTimeout - model.minTimeout + 1);
+        deadline = simulation.now() + toRealTime(wait);
+        if (deadline < nextCheck) {
+            scheduleCheck();
         }
     }
 
-    private void plan() {
-        look = deadline;
+    private void scheduleCheck() {
+        nextCheck = deadline;
         simulation.at(deadline, this, true, () -> {
-            if (simulation.now() < look) {
+            if (simulation.now() < nextCheck) {
                 return; // a later check is scheduled
             }
-            look = Long.MAX_VALUE;
+            nextCheck = Long.MAX_VALUE;
             if (simulation.now() < deadline) {
-                plan();
+                scheduleCheck();
                 return;
             }
             if (role != Role.LEADER) {
@@ -52,30 +52,30 @@ class PaperNode extends SimulatedNode {
 
     @Override
     final void heardLeader() {
-        heard = simulation.now();
+        lastHeardLeader = simulation.now();
         super.heardLeader();
     }
 
     @Override
-    void judge(Message request) {
-        boolean real = request.kind() == Message.Kind.VOTE;
-        if (hearsLeader() && (model.checkQuorum || !real)) {
-            simulation.tell(Step.Kind.IGNORES, id, request.from(), request.term());
+    void handleVoteRequest(Message request) {
+        boolean isVote = request.kind() == Message.Kind.VOTE;
+        if (hearsLeader() && (model.checkQuorum || !isVote)) {
+            simulation.emit(Step.Kind.IGNORES, id, request.from(), request.term());
             return;
         }
-        if (!real) {
-            answer(request, request.term() > term && isUpToDate(request));
+        if (!isVote) {
+            respond(request, request.term() > term && isUpToDate(request));
             return;
         }
         if (request.term() > term) {
             learnTerm(request.term());
         }
-        boolean free = votedFor == NOBODY || votedFor == request.from();
-        boolean granted = request.term() == term && free && isUpToDate(request);
+        boolean canVote = votedFor == NONE || votedFor == request.from();
+        boolean granted = request.term() == term && canVote && isUpToDate(request);
         if (granted) {
             restartTimer();
         }
-        answer(request, granted);
+        respond(request, granted);
     }
 
     /**
@@ -83,27 +83,28 @@ class PaperNode extends SimulatedNode {
      */
     private void learnTerm(long newTerm) {
         if (role == Role.LEADER) {
-            follow(newTerm, NOBODY);
+            follow(newTerm, NONE);
             return;
         }
         role = Role.FOLLOWER;
         term = newTerm;
-        votedFor = NOBODY;
-        leader = NOBODY;
+        votedFor = NONE;
+        leader = NONE;
         unsaved = true;
     }
 
     private boolean hearsLeader() {
-        return role == Role.LEADER || (leader != NOBODY && simulation.now() - heard < local(model.shortest));
+        return role == Role.LEADER
+                || (leader != NONE && simulation.now() - lastHeardLeader < toRealTime(model.minTimeout));
     }
 
     @Override
-    void lost() {
+    void onElectionLost() {
         // The candidate waits for its election timeout.
     }
 
     @Override
     boolean hasQuorum() {
-        return !model.checkQuorum || heardSince(simulation.now() - local(model.longest)) >= model.majority();
+        return !model.checkQuorum || heardSince(simulation.now() - toRealTime(model.maxTimeout)) >= model.majority();
     }
 }

@@ -11,15 +11,15 @@ public enum Protocol {
     /** Apache Ratis 3: a follower checks for a timeout only when its sleep ends. */
     RATIS("Apache Ratis");
 
-    private final String words;
+    private final String displayName;
 
-    Protocol(String words) {
-        this.words = words;
+    Protocol(String displayName) {
+        this.displayName = displayName;
     }
 
     /** Returns the name for use in messages. */
-    public String words() {
-        return words;
+    public String displayName() {
+        return displayName;
     }
 
     SimulatedNode node(Simulation simulation, int id) {

@@ -9,9 +9,9 @@ package io.schism.harness.simulation;
  * which waits for responses).
  */
 final class RatisNode extends SimulatedNode {
-    private long heard;
+    private long lastHeardLeader;
     private int sleeps;
-    private long wakes;
+    private long wakeTime;
 
     RatisNode(Simulation simulation, int id) {
         super(simulation, id);
@@ -19,40 +19,40 @@ final class RatisNode extends SimulatedNode {
 
     @Override
     void restartTimer() {
-        heard = simulation.now();
+        lastHeardLeader = simulation.now();
         sleep();
     }
 
     /** Joins at a random point within a sleep. */
     @Override
-    void join(int longTimeLeader) {
-        super.join(longTimeLeader);
-        long end = simulation.now() - 5 * model.longest;
+    void join(int establishedLeader) {
+        super.join(establishedLeader);
+        long end = simulation.now() - 5 * model.maxTimeout;
         long time = 0;
         while (end <= simulation.now()) {
-            time = draw();
+            time = randomSleepTime();
             end += time;
         }
         sleep(end, time);
     }
 
-    private long draw() {
-        return local(model.shortest + simulation.random.nextLong(model.longest - model.shortest + 1));
+    private long randomSleepTime() {
+        return toRealTime(model.minTimeout + simulation.random.nextLong(model.maxTimeout - model.minTimeout + 1));
     }
 
     private void sleep() {
-        long time = draw();
+        long time = randomSleepTime();
         sleep(simulation.now() + time, time);
     }
 
     private void sleep(long end, long time) {
-        int own = ++sleeps;
-        wakes = end;
+        int sleepId = ++sleeps;
+        wakeTime = end;
         simulation.at(end, this, true, () -> {
-            if (own != sleeps || role == Role.LEADER) {
+            if (sleepId != sleeps || role == Role.LEADER) {
                 return;
             }
-            if (role == Role.FOLLOWER && simulation.now() - heard < time) {
+            if (role == Role.FOLLOWER && simulation.now() - lastHeardLeader < time) {
                 sleep();
                 return;
             }
@@ -63,35 +63,35 @@ final class RatisNode extends SimulatedNode {
 
     @Override
     void heardLeader() {
-        heard = simulation.now();
+        lastHeardLeader = simulation.now();
     }
 
     @Override
-    void judge(Message request) {
-        boolean real = request.kind() == Message.Kind.VOTE;
+    void handleVoteRequest(Message request) {
+        boolean isVote = request.kind() == Message.Kind.VOTE;
         boolean newer = request.term() > term;
-        boolean taken = !newer && votedFor != NOBODY && votedFor != request.from();
-        boolean late = request.term() < term || taken;
-        boolean served = !(real && newer) && hearsLeader(request.from());
-        if (served || (real && late)) {
-            answer(request, false);
+        boolean votedForOther = !newer && votedFor != NONE && votedFor != request.from();
+        boolean late = request.term() < term || votedForOther;
+        boolean hasLiveLeader = !(isVote && newer) && hearsLeader(request.from());
+        if (hasLiveLeader || (isVote && late)) {
+            respond(request, false);
             return;
         }
         boolean granted = isUpToDate(request);
         if (granted) {
-            heard = simulation.now();
+            lastHeardLeader = simulation.now();
         }
-        if (!real) {
-            answer(request, granted);
+        if (!isVote) {
+            respond(request, granted);
             return;
         }
-        boolean asking = role == Role.PRE_CANDIDATE || role == Role.CANDIDATE;
-        long free = asking ? wakes : simulation.now();
-        follow(request.term(), NOBODY);
-        votedFor = granted ? request.from() : NOBODY;
-        simulation.at(free, this, false, () -> {
+        boolean campaigning = role == Role.PRE_CANDIDATE || role == Role.CANDIDATE;
+        long respondAt = campaigning ? wakeTime : simulation.now();
+        follow(request.term(), NONE);
+        votedFor = granted ? request.from() : NONE;
+        simulation.at(respondAt, this, false, () -> {
             if (term == request.term()) {
-                answer(request, granted);
+                respond(request, granted);
             }
         });
     }
@@ -100,14 +100,16 @@ final class RatisNode extends SimulatedNode {
         if (role != Role.FOLLOWER) {
             return role == Role.LEADER;
         }
-        return leader != NOBODY && leader != candidate && simulation.now() - heard < local(model.shortest);
+        return leader != NONE
+                && leader != candidate
+                && simulation.now() - lastHeardLeader < toRealTime(model.minTimeout);
     }
 
     /** A dead peer refuses the connection immediately, which counts as a response. */
     @Override
     boolean cannotWin() {
         for (int other = 0; other < model.nodes; other++) {
-            if (((yes | no) & 1 << other) == 0 && simulation.node(other).running) {
+            if (((grantedVotes | rejectedVotes) & 1 << other) == 0 && simulation.node(other).running) {
                 return super.cannotWin();
             }
         }
@@ -115,12 +117,12 @@ final class RatisNode extends SimulatedNode {
     }
 
     @Override
-    void lost() {
-        follow(term, NOBODY);
+    void onElectionLost() {
+        follow(term, NONE);
     }
 
     @Override
     boolean hasQuorum() {
-        return heardSince(simulation.now() - local(model.longest)) >= model.majority();
+        return heardSince(simulation.now() - toRealTime(model.maxTimeout)) >= model.majority();
     }
 }

@@ -15,7 +15,7 @@ abstract class SimulatedNode {
         LEADER
     }
 
-    static final int NOBODY = -1;
+    static final int NONE = -1;
 
     final Simulation simulation;
     final ClusterModel model;
@@ -23,7 +23,7 @@ abstract class SimulatedNode {
 
     // Persistent state
     long term;
-    int votedFor = NOBODY;
+    int votedFor = NONE;
     long lastTerm;
     long lastIndex;
     /** Whether the term or the vote has changed since the last disk write. */
@@ -31,28 +31,28 @@ abstract class SimulatedNode {
 
     // Volatile state
     Role role = Role.FOLLOWER;
-    int leader = NOBODY;
+    int leader = NONE;
     boolean running;
     boolean paused;
     long busyUntil;
     /** The time at which the newest log entry becomes durable. */
     private long logWritten;
     /** The number of times the process has been killed. Events scheduled by an earlier incarnation are discarded. */
-    int life;
+    int incarnation;
 
     final List<Simulation.Event> missed = new ArrayList<>();
 
-    /** The nodes that granted their vote, as a bit set. {@link #no} holds those that rejected it. */
-    int yes;
+    /** The nodes that granted their vote, as a bit set. {@link #rejectedVotes} holds those that rejected it. */
+    int grantedVotes;
 
-    int no;
+    int rejectedVotes;
     /** Leader state: when each node last responded. */
-    private final long[] answered;
+    private final long[] lastResponseTime;
 
     /** Leader state: the highest index of this term that each node has acknowledged. */
-    private final long[] confirmed;
+    private final long[] matchIndex;
     /** Leader state: the commit index. */
-    long committed;
+    long commitIndex;
 
     private int commits;
     /** The ratio of real time to this node's clock time. */
@@ -62,8 +62,8 @@ abstract class SimulatedNode {
         this.simulation = simulation;
         this.model = simulation.model;
         this.id = id;
-        answered = new long[model.nodes];
-        confirmed = new long[model.nodes];
+        lastResponseTime = new long[model.nodes];
+        matchIndex = new long[model.nodes];
         slowness = 1 + (model.drift == 0 ? 0 : model.drift * (2 * simulation.random.nextDouble() - 1));
     }
 
@@ -73,10 +73,10 @@ abstract class SimulatedNode {
     abstract void restartTimer();
 
     /** Handles a vote or pre-vote request. */
-    abstract void judge(Message request);
+    abstract void handleVoteRequest(Message request);
 
     /** Called when enough nodes have rejected this candidate that it cannot win. */
-    abstract void lost();
+    abstract void onElectionLost();
 
     /**
      * Returns whether the leader may keep leading: it hears from a majority, or CheckQuorum is off. Called on every
@@ -94,21 +94,21 @@ abstract class SimulatedNode {
     void start() {
         running = true;
         role = Role.FOLLOWER;
-        leader = NOBODY;
+        leader = NONE;
         restartTimer();
     }
 
     /** Initializes the node as a member of a cluster with an established leader. */
-    void join(int longTimeLeader) {
+    void join(int establishedLeader) {
         term = 1;
         lastTerm = 1;
-        votedFor = longTimeLeader;
-        leader = longTimeLeader;
-        if (id == longTimeLeader) {
+        votedFor = establishedLeader;
+        leader = establishedLeader;
+        if (id == establishedLeader) {
             role = Role.LEADER;
-            Arrays.fill(answered, simulation.now());
+            Arrays.fill(lastResponseTime, simulation.now());
             commits = 2;
-            beat(term);
+            scheduleHeartbeat(term);
         }
     }
 
@@ -116,7 +116,7 @@ abstract class SimulatedNode {
         running = false;
         paused = false;
         missed.clear();
-        life++;
+        incarnation++;
         busyUntil = 0;
     }
 
@@ -127,75 +127,75 @@ abstract class SimulatedNode {
         if (role == Role.LEADER) {
             return;
         }
-        leader = NOBODY;
+        leader = NONE;
         if (!model.preVote) {
-            stand();
+            campaign();
             return;
         }
         role = Role.PRE_CANDIDATE;
-        yes = 1 << id;
-        no = 0;
-        simulation.tell(Step.Kind.ASKS, id, id, term + 1);
-        ask(Kind.PRE_VOTE, term + 1);
+        grantedVotes = 1 << id;
+        rejectedVotes = 0;
+        simulation.emit(Step.Kind.ASKS, id, id, term + 1);
+        broadcast(Kind.PRE_VOTE, term + 1);
     }
 
-    private void stand() {
+    private void campaign() {
         role = Role.CANDIDATE;
-        leader = NOBODY;
+        leader = NONE;
         term++;
         votedFor = id;
         unsaved = true;
-        yes = 1 << id;
-        no = 0;
-        simulation.tell(Step.Kind.STANDS, id, id, term);
+        grantedVotes = 1 << id;
+        rejectedVotes = 0;
+        simulation.emit(Step.Kind.STANDS, id, id, term);
         restartTimer();
-        ask(Kind.VOTE, term);
+        broadcast(Kind.VOTE, term);
     }
 
-    private void ask(Kind kind, long forTerm) {
+    private void broadcast(Kind kind, long forTerm) {
         for (int other = 0; other < model.nodes; other++) {
             if (other != id) {
-                say(new Message(kind, id, other, forTerm, false, lastTerm, lastIndex));
+                sendWhenDurable(new Message(kind, id, other, forTerm, false, lastTerm, lastIndex));
             }
         }
     }
 
     final void receive(Message message) {
         switch (message.kind()) {
-            case PRE_VOTE, VOTE -> judge(message);
-            case PRE_VOTE_ANSWER -> count(message, Role.PRE_CANDIDATE, term + 1);
-            case VOTE_ANSWER -> count(message, Role.CANDIDATE, term);
+            case PRE_VOTE, VOTE -> handleVoteRequest(message);
+            case PRE_VOTE_RESPONSE -> countVote(message, Role.PRE_CANDIDATE, term + 1);
+            case VOTE_RESPONSE -> countVote(message, Role.CANDIDATE, term);
             case APPEND -> append(message);
-            case CONFIRM -> confirm(message);
+            case APPEND_RESPONSE -> handleAppendResponse(message);
         }
     }
 
-    private void count(Message response, Role asked, long forTerm) {
+    private void countVote(Message response, Role expectedRole, long forTerm) {
         if (!response.granted() && response.term() > term) {
-            follow(response.term(), NOBODY);
+            follow(response.term(), NONE);
             return;
         }
-        if (role != asked || response.term() != (response.granted() ? forTerm : term)) {
+        if (role != expectedRole || response.term() != (response.granted() ? forTerm : term)) {
             return; // a stale response
         }
         if (response.granted()) {
-            yes |= 1 << response.from();
+            grantedVotes |= 1 << response.from();
         } else {
-            no |= 1 << response.from();
+            rejectedVotes |= 1 << response.from();
         }
-        if (Integer.bitCount(yes) >= model.majority()) {
-            if (asked == Role.PRE_CANDIDATE) {
-                stand();
+        if (Integer.bitCount(grantedVotes) >= model.majority()) {
+            if (expectedRole == Role.PRE_CANDIDATE) {
+                campaign();
             } else {
                 lead();
             }
         } else if (cannotWin()) {
-            lost();
+            onElectionLost();
         }
     }
 
     boolean cannotWin() {
-        return Integer.bitCount(no) >= model.majority();
+        return Integer.bitCount(rejectedVotes) >= model.majority();
     }
 
     /** Returns whether the candidate's log is at least as up to date as this node's. */
@@ -203,30 +203,30 @@ abstract class SimulatedNode {
         return request.lastTerm() > lastTerm || (request.lastTerm() == lastTerm && request.lastIndex() >= lastIndex);
     }
 
-    final void answer(Message request, boolean granted) {
-        boolean real = request.kind() == Kind.VOTE;
-        Step.Kind step = !granted ? Step.Kind.REFUSES : real ? Step.Kind.VOTES : Step.Kind.WOULD_VOTE;
-        simulation.tell(step, id, request.from(), request.term());
-        if (real && granted) {
+    final void respond(Message request, boolean granted) {
+        boolean isVote = request.kind() == Kind.VOTE;
+        Step.Kind step = !granted ? Step.Kind.REFUSES : isVote ? Step.Kind.VOTES : Step.Kind.WOULD_VOTE;
+        simulation.emit(step, id, request.from(), request.term());
+        if (isVote && granted) {
             votedFor = request.from();
             unsaved = true;
         }
-        Kind kind = real ? Kind.VOTE_ANSWER : Kind.PRE_VOTE_ANSWER;
-        say(new Message(kind, id, request.from(), granted ? request.term() : term, granted, 0, 0));
+        Kind kind = isVote ? Kind.VOTE_RESPONSE : Kind.PRE_VOTE_RESPONSE;
+        sendWhenDurable(new Message(kind, id, request.from(), granted ? request.term() : term, granted, 0, 0));
     }
 
-    /** Becomes a follower of {@code of}, which may be {@link #NOBODY}. */
-    final void follow(long newTerm, int of) {
+    /** Becomes a follower of {@code of}, which may be {@link #NONE}. */
+    final void follow(long newTerm, int newLeader) {
         if (role == Role.LEADER) {
-            simulation.tell(Step.Kind.STEPS_DOWN, id, id, term);
+            simulation.emit(Step.Kind.STEPS_DOWN, id, id, term);
         }
         if (newTerm > term) {
             term = newTerm;
-            votedFor = NOBODY;
+            votedFor = NONE;
             unsaved = true;
         }
         role = Role.FOLLOWER;
-        leader = of;
+        leader = newLeader;
         restartTimer();
     }
 
@@ -235,54 +235,54 @@ abstract class SimulatedNode {
     private void lead() {
         role = Role.LEADER;
         leader = id;
-        simulation.tell(Step.Kind.LEADS, id, id, term);
-        Arrays.fill(answered, simulation.now());
-        Arrays.fill(confirmed, 0);
+        simulation.emit(Step.Kind.LEADS, id, id, term);
+        Arrays.fill(lastResponseTime, simulation.now());
+        Arrays.fill(matchIndex, 0);
         commits = 0;
-        committed = lastIndex;
+        commitIndex = lastIndex;
         restartTimer();
         write();
-        beat(term);
+        scheduleHeartbeat(term);
     }
 
     /** Appends one entry and sends it. */
     private void write() {
         lastIndex++;
         lastTerm = term;
-        ask(Kind.APPEND, term);
+        broadcast(Kind.APPEND, term);
     }
 
     /** Schedules the next heartbeat. Under client load, writes replace heartbeats and are sent more often. */
-    private void beat(long ledTerm) {
-        simulation.at(simulation.now() + local(model.timeBetweenMessages()), this, waitsForDisk(), () -> {
+    private void scheduleHeartbeat(long ledTerm) {
+        simulation.at(simulation.now() + toRealTime(model.timeBetweenMessages()), this, waitsForDisk(), () -> {
             if (role != Role.LEADER || term != ledTerm) {
                 return;
             }
             if (!hasQuorum()) {
-                follow(term, NOBODY);
+                follow(term, NONE);
                 return;
             }
             if (model.busy && commits > 0) {
                 write();
             } else {
-                ask(Kind.APPEND, term);
+                broadcast(Kind.APPEND, term);
             }
-            beat(ledTerm);
+            scheduleHeartbeat(ledTerm);
         });
     }
 
     /** Returns how many nodes, including this one, have responded since the given time. */
-    final int heardSince(long moment) {
+    final int heardSince(long time) {
         int heard = 1;
-        for (int other = 0; other < answered.length; other++) {
-            heard += other != id && answered[other] > moment ? 1 : 0;
+        for (int other = 0; other < lastResponseTime.length; other++) {
+            heard += other != id && lastResponseTime[other] > time ? 1 : 0;
         }
         return heard;
     }
 
     private void append(Message entries) {
         if (entries.term() < term) {
-            say(new Message(Kind.CONFIRM, id, entries.from(), term, false, 0, 0));
+            sendWhenDurable(new Message(Kind.APPEND_RESPONSE, id, entries.from(), term, false, 0, 0));
             return;
         }
         boolean known = leader == entries.from() && entries.term() == term;
@@ -292,20 +292,20 @@ abstract class SimulatedNode {
         leader = entries.from();
         heardLeader();
         if (!known) {
-            simulation.tell(Step.Kind.FOLLOWS, id, leader, term);
+            simulation.emit(Step.Kind.FOLLOWS, id, leader, term);
         }
-        Message confirmation =
-                new Message(Kind.CONFIRM, id, entries.from(), term, true, entries.lastTerm(), entries.lastIndex());
+        Message ack = new Message(
+                Kind.APPEND_RESPONSE, id, entries.from(), term, true, entries.lastTerm(), entries.lastIndex());
         if (entries.lastTerm() != lastTerm || entries.lastIndex() != lastIndex) {
             lastTerm = entries.lastTerm();
             lastIndex = entries.lastIndex();
             // Entries are written in batches and in the background, so they delay only the acknowledgement.
-            logWritten = Math.max(logWritten, simulation.now() + model.disk.draw(simulation.random));
+            logWritten = Math.max(logWritten, simulation.now() + model.disk.sample(simulation.random));
         }
         if (logWritten > simulation.now()) {
-            simulation.at(logWritten, this, false, () -> say(confirmation));
+            simulation.at(logWritten, this, false, () -> sendWhenDurable(ack));
         } else {
-            say(confirmation);
+            sendWhenDurable(ack);
         }
     }
 
@@ -314,23 +314,23 @@ abstract class SimulatedNode {
         restartTimer();
     }
 
-    private void confirm(Message confirmation) {
-        if (confirmation.term() > term) {
-            follow(confirmation.term(), NOBODY);
+    private void handleAppendResponse(Message ack) {
+        if (ack.term() > term) {
+            follow(ack.term(), NONE);
             return;
         }
-        if (role != Role.LEADER || confirmation.term() != term) {
+        if (role != Role.LEADER || ack.term() != term) {
             return;
         }
-        answered[confirmation.from()] = simulation.now();
-        if (confirmation.lastTerm() != term) {
+        lastResponseTime[ack.from()] = simulation.now();
+        if (ack.lastTerm() != term) {
             return; // only entries of the current term commit by counting replicas (Raft paper, 5.4.2)
         }
-        long index = confirmation.lastIndex();
-        confirmed[confirmation.from()] = Math.max(confirmed[confirmation.from()], index);
-        if (index > committed
-                && 1 + Arrays.stream(confirmed).filter(i -> i >= index).count() >= model.majority()) {
-            committed = index;
+        long index = ack.lastIndex();
+        matchIndex[ack.from()] = Math.max(matchIndex[ack.from()], index);
+        if (index > commitIndex
+                && 1 + Arrays.stream(matchIndex).filter(i -> i >= index).count() >= model.majority()) {
+            commitIndex = index;
             commit();
         }
     }
@@ -341,17 +341,17 @@ abstract class SimulatedNode {
         if (commits == 1) {
             write();
         } else {
-            simulation.tell(commits == 2 ? Step.Kind.SERVES : Step.Kind.WRITES, id, id, term);
+            simulation.emit(commits == 2 ? Step.Kind.SERVES : Step.Kind.WRITES, id, id, term);
         }
     }
 
     // Time
 
     /** Sends a message once the node's term and vote are durable. */
-    private void say(Message message) {
+    private void sendWhenDurable(Message message) {
         if (unsaved) {
             unsaved = false;
-            busyUntil = Math.max(busyUntil, simulation.now()) + model.disk.draw(simulation.random);
+            busyUntil = Math.max(busyUntil, simulation.now()) + model.disk.sample(simulation.random);
         }
         if (busyUntil > simulation.now()) {
             simulation.at(busyUntil, this, false, () -> simulation.send(message));
@@ -361,7 +361,7 @@ abstract class SimulatedNode {
     }
 
     /** Converts a duration on this node's clock to real time. */
-    final long local(long time) {
+    final long toRealTime(long time) {
         return slowness == 1 ? time : (long) (time * slowness);
     }
 }

@@ -16,7 +16,7 @@ public final class Simulation {
     final ClusterModel model;
     final SplittableRandom random;
     private final Consumer<Step> observer;
-    private final PriorityQueue<Event> agenda = new PriorityQueue<>();
+    private final PriorityQueue<Event> eventQueue = new PriorityQueue<>();
     private final SimulatedNode[] nodes;
     private final Link[] links;
     private long now;
@@ -26,7 +26,7 @@ public final class Simulation {
         this(model, new SplittableRandom(seed), observer, model.protocol::node);
     }
 
-    Simulation(ClusterModel model, SplittableRandom random, Consumer<Step> observer, NodeType type) {
+    Simulation(ClusterModel model, SplittableRandom random, Consumer<Step> observer, NodeFactory factory) {
         this.model = model;
         this.random = random;
         this.observer = observer;
@@ -37,7 +37,7 @@ public final class Simulation {
                     model.network.link(i / model.nodes, i % model.nodes).withLoss(model.loss));
         }
         for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = type.node(this, i);
+            nodes[i] = factory.node(this, i);
         }
         for (SimulatedNode node : nodes) {
             node.start();
@@ -46,7 +46,7 @@ public final class Simulation {
 
     /** A node factory. Tests use it to inject seeded bugs. */
     @FunctionalInterface
-    interface NodeType {
+    interface NodeFactory {
         SimulatedNode node(Simulation simulation, int id);
     }
 
@@ -63,24 +63,24 @@ public final class Simulation {
     }
 
     /** Advances virtual time until the condition holds. Returns false if the timeout expires first. */
-    public boolean run(Duration most, BooleanSupplier condition) {
-        long end = now + most.toNanos();
+    public boolean run(Duration timeout, BooleanSupplier condition) {
+        long end = now + timeout.toNanos();
         while (!condition.getAsBoolean()) {
-            Event next = agenda.peek();
+            Event next = eventQueue.peek();
             if (next == null || next.time > end) {
                 now = end;
                 return false;
             }
-            agenda.remove();
+            eventQueue.remove();
             now = next.time;
-            happen(next);
+            dispatch(next);
         }
         return true;
     }
 
-    private void happen(Event event) {
+    private void dispatch(Event event) {
         SimulatedNode node = event.node;
-        if (!node.running || event.life != node.life) {
+        if (!node.running || event.incarnation != node.incarnation) {
             return; // the event's process has been killed
         }
         if (node.paused) {
@@ -112,9 +112,9 @@ public final class Simulation {
     }
 
     /** Returns whether every running node except {@code lost} follows the given leader. */
-    boolean allFollow(int leader, int lost) {
+    boolean allFollow(int leader, int failedLeader) {
         for (SimulatedNode node : nodes) {
-            if (node.running && node.id != lost && node.leader != leader) {
+            if (node.running && node.id != failedLeader && node.leader != leader) {
                 return false;
             }
         }
@@ -125,14 +125,14 @@ public final class Simulation {
     public void kill(int node) {
         if (nodes[node].running) {
             nodes[node].stop();
-            tell(Step.Kind.KILLED, node, node, nodes[node].term);
+            emit(Step.Kind.KILLED, node, node, nodes[node].term);
         }
     }
 
     /** Restarts a killed node. */
     public void start(int node) {
         if (!nodes[node].running) {
-            tell(Step.Kind.STARTED, node, node, nodes[node].term);
+            emit(Step.Kind.STARTED, node, node, nodes[node].term);
             nodes[node].start();
         }
     }
@@ -141,41 +141,41 @@ public final class Simulation {
     public void pause(int node) {
         if (nodes[node].running && !nodes[node].paused) {
             nodes[node].paused = true;
-            tell(Step.Kind.PAUSED, node, node, nodes[node].term);
+            emit(Step.Kind.PAUSED, node, node, nodes[node].term);
         }
     }
 
     /** Resumes a paused node. */
     public void resume(int node) {
-        SimulatedNode sleeper = nodes[node];
-        if (sleeper.running && sleeper.paused) {
-            sleeper.paused = false;
-            tell(Step.Kind.RESUMED, node, node, sleeper.term);
-            sleeper.missed.forEach(event -> schedule(event, now));
-            sleeper.missed.clear();
+        SimulatedNode pausedNode = nodes[node];
+        if (pausedNode.running && pausedNode.paused) {
+            pausedNode.paused = false;
+            emit(Step.Kind.RESUMED, node, node, pausedNode.term);
+            pausedNode.missed.forEach(event -> schedule(event, now));
+            pausedNode.missed.clear();
         }
     }
 
-    /** Drops all messages from one node to another, in that direction only. Each call needs its own {@link #mend}. */
+    /** Drops all messages from one node to another, in that direction only. Each call needs its own {@link #heal}. */
     public void cut(int from, int to) {
         links[from * model.nodes + to].cuts++;
-        tell(Step.Kind.CUT, from, to, nodes[from].term);
+        emit(Step.Kind.CUT, from, to, nodes[from].term);
     }
 
     /** Heals one {@link #cut}. */
-    public void mend(int from, int to) {
+    public void heal(int from, int to) {
         Link link = links[from * model.nodes + to];
         link.cuts = Math.max(0, link.cuts - 1);
-        tell(Step.Kind.MENDED, from, to, nodes[from].term);
+        emit(Step.Kind.MENDED, from, to, nodes[from].term);
     }
 
     /** Replicates the failed leader's last entry to only a bare majority, including the leader. */
-    void scatterLogs(int lost) {
+    void divergeLogs(int failedLeader) {
         int missing = model.majority() - 1;
         int others = model.nodes - 1;
         for (SimulatedNode node : nodes) {
-            if (node.id != lost && random.nextInt(others--) < missing) {
-                long afterAllOthers = Math.max(now, links[lost * model.nodes + node.id].lastArrival);
+            if (node.id != failedLeader && random.nextInt(others--) < missing) {
+                long afterAllOthers = Math.max(now, links[failedLeader * model.nodes + node.id].lastArrival);
                 at(afterAllOthers, node, false, () -> node.lastIndex++);
                 missing--;
             }
@@ -186,9 +186,9 @@ public final class Simulation {
      * Returns a random warm-up time, after which the cluster is in steady state at a random point between two
      * heartbeats.
      */
-    Duration steadyTime() {
+    Duration warmUpTime() {
         long beat = model.timeBetweenMessages();
-        return Duration.ofNanos((model.loss == 0 ? beat : 5 * Delay.RESEND) + random.nextLong(beat));
+        return Duration.ofNanos((model.loss == 0 ? beat : 5 * Delay.RETRANSMIT_TIMEOUT_NANOS) + random.nextLong(beat));
     }
 
     long now() {
@@ -204,7 +204,7 @@ public final class Simulation {
         if (link.cuts > 0) {
             return;
         }
-        link.lastArrival = Math.max(link.lastArrival, now + link.delay.draw(random)); // TCP preserves order
+        link.lastArrival = Math.max(link.lastArrival, now + link.delay.sample(random)); // TCP preserves order
         SimulatedNode receiver = nodes[message.to()];
         at(link.lastArrival, receiver, receiver.waitsForDisk(), () -> {
             if (link.cuts == 0) {
@@ -220,11 +220,11 @@ public final class Simulation {
 
     private void schedule(Event event, long time) {
         event.time = time;
-        event.number = events++;
-        agenda.add(event);
+        event.sequence = events++;
+        eventQueue.add(event);
     }
 
-    void tell(Step.Kind kind, int node, int other, long term) {
+    void emit(Step.Kind kind, int node, int other, long term) {
         observer.accept(new Step(now, kind, node, other, term));
     }
 
@@ -242,22 +242,22 @@ public final class Simulation {
 
     static final class Event implements Comparable<Event> {
         private final SimulatedNode node;
-        private final int life;
+        private final int incarnation;
         private final boolean waitsForDisk;
         private final Runnable action;
         private long time;
-        private long number;
+        private long sequence;
 
         private Event(SimulatedNode node, boolean waitsForDisk, Runnable action) {
             this.node = node;
-            this.life = node.life;
+            this.incarnation = node.incarnation;
             this.waitsForDisk = waitsForDisk;
             this.action = action;
         }
 
         @Override
         public int compareTo(Event other) {
-            return time != other.time ? Long.compare(time, other.time) : Long.compare(number, other.number);
+            return time != other.time ? Long.compare(time, other.time) : Long.compare(sequence, other.sequence);
         }
     }
 }

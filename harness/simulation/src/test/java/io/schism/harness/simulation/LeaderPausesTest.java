@@ -18,14 +18,15 @@ class LeaderPausesTest {
     }
 
     @Test
-    void costAsManyElectionsAsWereMeasured() {
+    void matchesMeasuredElectionRates() {
         assertThat(elections(100)).isZero();
         assertThat(elections(200)).isBetween(0.1, 0.4);
         assertThat(elections(400)).isGreaterThan(0.99);
     }
 
     @Test
-    void areRiddenOutAlmostUntilTheTimeout() {
-        assertThat(LeaderPauses.riddenOut(ETCD, 1000, 1)).isBetween(Duration.ofMillis(150), Duration.ofMillis(200));
+    void toleratesPausesUpToNearlyTheTimeout() {
+        assertThat(LeaderPauses.longestToleratedPause(ETCD, 1000, 1))
+                .isBetween(Duration.ofMillis(150), Duration.ofMillis(200));
     }
 }

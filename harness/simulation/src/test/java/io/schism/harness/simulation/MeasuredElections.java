@@ -40,7 +40,7 @@ public record MeasuredElections(int roundTrip, int heartbeat, int electionTimeou
         Duration jitter = Duration.ofNanos(50_000L * roundTrip);
         return ClusterModel.etcd(3, Duration.ofMillis(heartbeat), Duration.ofMillis(electionTimeout))
                 .withPreVote(false)
-                .withNetwork(Network.alike(Delay.atLeast(oneWay, jitter)));
+                .withNetwork(Network.uniform(Delay.atLeast(oneWay, jitter)));
     }
 
     /** Returns the simulated failover times for this configuration. */
@@ -52,7 +52,7 @@ public record MeasuredElections(int roundTrip, int heartbeat, int electionTimeou
      * Returns the interval that contains the p90 of {@code trials} trials with 95% probability, according to the
      * simulation.
      */
-    public List<Duration> scatter() {
+    public List<Duration> p90Interval() {
         Times each = new Times(LongStream.range(0, REPEATED)
                 .map(seed -> Outages.simulate(model(), trials, seed)
                         .served()

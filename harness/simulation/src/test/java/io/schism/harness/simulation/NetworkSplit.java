@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
  */
 public record NetworkSplit(String name, Links open) {
     /** The number of election timeouts for which the cluster is observed after the partition starts. */
-    public static final int WATCHED = 30;
+    public static final int OBSERVED_TIMEOUTS = 30;
 
     private static final int TRIALS = 15;
 
@@ -89,20 +89,20 @@ public record NetworkSplit(String name, Links open) {
     }
 
     private final class Trial {
-        private final boolean[] served = new boolean[WATCHED];
+        private final boolean[] served = new boolean[OBSERVED_TIMEOUTS];
         private final long timeout;
-        private long cutAt = -1;
+        private long partitionedAt = -1;
         private long lastWrite;
         private long longestPause;
         private int elections;
 
         private Trial(ClusterModel model, SplittableRandom random) {
             timeout = model.electionTimeout().toNanos();
-            Simulation simulation = new Simulation(model, random, this::see, model.protocol::node);
+            Simulation simulation = new Simulation(model, random, this::observe, model.protocol::node);
             simulation.lead(0);
-            simulation.run(simulation.steadyTime());
-            cutAt = simulation.now();
-            lastWrite = cutAt;
+            simulation.run(simulation.warmUpTime());
+            partitionedAt = simulation.now();
+            lastWrite = partitionedAt;
             for (int from = 0; from < model.nodes; from++) {
                 for (int to = 0; to < model.nodes; to++) {
                     if (from != to && !open.isOpen(from, to)) {
@@ -110,11 +110,11 @@ public record NetworkSplit(String name, Links open) {
                     }
                 }
             }
-            simulation.run(Duration.ofNanos(WATCHED * timeout - 1));
+            simulation.run(Duration.ofNanos(OBSERVED_TIMEOUTS * timeout - 1));
         }
 
-        private void see(Step step) {
-            if (cutAt < 0) {
+        private void observe(Step step) {
+            if (partitionedAt < 0) {
                 return;
             }
             if (step.kind() == Step.Kind.LEADS) {
@@ -122,7 +122,7 @@ public record NetworkSplit(String name, Links open) {
             } else if (step.kind() == Step.Kind.SERVES || step.kind() == Step.Kind.WRITES) {
                 longestPause = Math.max(longestPause, step.nanos() - lastWrite);
                 lastWrite = step.nanos();
-                served[(int) ((step.nanos() - cutAt) / timeout)] = true;
+                served[(int) ((step.nanos() - partitionedAt) / timeout)] = true;
             }
         }
 
@@ -135,7 +135,7 @@ public record NetworkSplit(String name, Links open) {
         }
 
         private boolean servedAtEnd() {
-            for (int i = WATCHED - 10; i < WATCHED; i++) {
+            for (int i = OBSERVED_TIMEOUTS - 10; i < OBSERVED_TIMEOUTS; i++) {
                 if (!served[i]) {
                     return false;
                 }

@@ -38,16 +38,16 @@ public record PublishedElections(String name, List<Integer> published, Times sim
                 lan(12, 24, 20, 23, 26, 28, 30, 33, 39, 45, 53, 67, 87));
     }
 
-    private static PublishedElections lan(int shortest, int longest, Integer... published) {
+    private static PublishedElections lan(int minTimeout, int maxTimeout, Integer... published) {
         return new PublishedElections(
-                shortest + "–" + longest + " ms",
+                minTimeout + "–" + maxTimeout + " ms",
                 List.of(published),
-                Outages.simulate(lanModel(shortest, longest), TRIALS, SEED).followed());
+                Outages.simulate(lanModel(minTimeout, maxTimeout), TRIALS, SEED).followed());
     }
 
-    static ClusterModel lanModel(int shortest, int longest) {
-        return ClusterModel.paper(5, Duration.ofMillis(shortest), Duration.ofMillis(longest))
-                .withNetwork(Network.alike(Delay.of(Duration.ofNanos(100_000))))
+    static ClusterModel lanModel(int minTimeout, int maxTimeout) {
+        return ClusterModel.paper(5, Duration.ofMillis(minTimeout), Duration.ofMillis(maxTimeout))
+                .withNetwork(Network.uniform(Delay.of(Duration.ofNanos(100_000))))
                 .withDisk(Delay.atLeast(Duration.ofNanos(500_000), Duration.ofMillis(4)))
                 .withDifferentLogs(1);
     }
@@ -66,7 +66,7 @@ public record PublishedElections(String name, List<Integer> published, Times sim
 
     private static PublishedElections wan(int dead, Integer... published) {
         ClusterModel model = ClusterModel.paper(5, Duration.ofMillis(300), Duration.ofMillis(600))
-                .withNetwork(Network.alike(Delay.between(Duration.ofMillis(30), Duration.ofMillis(40))))
+                .withNetwork(Network.uniform(Delay.between(Duration.ofMillis(30), Duration.ofMillis(40))))
                 .withDisk(Delay.of(Duration.ZERO));
         SplittableRandom random = new SplittableRandom(SEED);
         long[] times = new long[WAN_TRIALS];

@@ -33,7 +33,7 @@ class PublishedElectionsTest {
 
     /** In the Raft paper, elections without randomized timeouts consistently took more than ten seconds. */
     @Test
-    void electsNobodyInTenSecondsWithoutRandomness() {
+    void electsNoLeaderWithoutRandomizedTimeouts() {
         Outages outages = Outages.simulate(PublishedElections.lanModel(150, 150), 100, 1);
 
         assertThat(outages.followed().percentile(1)).hasSeconds(15);
@@ -42,7 +42,7 @@ class PublishedElectionsTest {
 
     /** Shows that the comparison can fail: with instant disk writes, the simulation misses the published curves. */
     @Test
-    void isFarOffWithoutTheDisk() {
+    void deviatesWithoutDiskLatency() {
         ClusterModel model = PublishedElections.lanModel(150, 155).withDisk(Delay.of(Duration.ZERO));
 
         assertThat(Outages.simulate(model, 1000, 1).followed().median().toMillis())

@@ -20,15 +20,15 @@ class SimulationTest {
                     case ETCD -> ClusterModel.etcd(nodes, Duration.ofMillis(20), Duration.ofMillis(200));
                     case RATIS -> ClusterModel.ratis(nodes, Duration.ofMillis(75), Duration.ofMillis(300));
                 };
-        return model.withNetwork(Network.alike(Delay.atLeast(Duration.ofMillis(1), Duration.ofMillis(10))))
+        return model.withNetwork(Network.uniform(Delay.atLeast(Duration.ofMillis(1), Duration.ofMillis(10))))
                 .withDisk(Delay.atLeast(Duration.ofMillis(1), Duration.ofMillis(10)))
                 .withLoss(0.01)
                 .withDrift(0.1);
     }
 
     /** Injects random faults, one every 100 ms on average, and returns the invariant checker. */
-    private static ElectionRules storm(ClusterModel model, long seed, Simulation.NodeType type) {
-        ElectionRules rules = new ElectionRules();
+    private static RaftInvariants runWithRandomFaults(ClusterModel model, long seed, Simulation.NodeFactory type) {
+        RaftInvariants rules = new RaftInvariants();
         SplittableRandom random = new SplittableRandom(seed);
         Simulation simulation = new Simulation(model, random.split(), rules, type);
         rules.watch(simulation);
@@ -42,7 +42,7 @@ class SimulationTest {
                 case 3 -> simulation.pause(node);
                 case 4 -> simulation.resume(node);
                 case 5 -> simulation.cut(node, other);
-                default -> simulation.mend(node, other);
+                default -> simulation.heal(node, other);
             }
         }
         return rules;
@@ -50,16 +50,16 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void keepsTheRulesOfElectionsUnderFaults(Protocol protocol) {
+    void preservesRaftInvariantsUnderFaults(Protocol protocol) {
         int elections = 0;
         for (int seed = 0; seed < RUNS; seed++) {
             ClusterModel model = model(protocol, 3 + 2 * (seed % 3))
                     .withPreVote(seed % 2 == 0)
                     .withClients(true);
 
-            ElectionRules rules = storm(model, seed, protocol::node);
+            RaftInvariants rules = runWithRandomFaults(model, seed, protocol::node);
 
-            assertThat(rules.broken()).as("%s, seed %d", protocol, seed).isEmpty();
+            assertThat(rules.violations()).as("%s, seed %d", protocol, seed).isEmpty();
             elections += rules.elections();
         }
         assertThat(elections).as("elections checked").isGreaterThan(RUNS);
@@ -67,49 +67,50 @@ class SimulationTest {
 
     /** Seeded-bug test for the one-vote-per-term and election safety checks. */
     @Test
-    void findsTheNodeThatVotesTwice() {
-        assertThat(broken(Forgetful::new))
+    void detectsDoubleVoting() {
+        assertThat(violations(DoubleVotingNode::new))
                 .anyMatch(rule -> rule.startsWith("two votes in one term"))
                 .anyMatch(rule -> rule.startsWith("two leaders in one term"));
     }
 
     /** Seeded-bug test for the leader completeness check. */
     @Test
-    void findsTheNodeThatVotesForLogsWithoutCommittedEntries() {
-        assertThat(broken(Credulous::new)).anyMatch(rule -> rule.startsWith("a committed entry is missing"));
+    void detectsLeaderWithoutCommittedEntries() {
+        assertThat(violations(LogCheckSkippingNode::new))
+                .anyMatch(rule -> rule.startsWith("a committed entry is missing"));
     }
 
-    private static List<String> broken(Simulation.NodeType type) {
-        List<String> broken = new ArrayList<>();
+    private static List<String> violations(Simulation.NodeFactory type) {
+        List<String> violations = new ArrayList<>();
         for (int seed = 0; seed < RUNS; seed++) {
             ClusterModel model = model(Protocol.RAFT, 5).withClients(true);
-            broken.addAll(storm(model, seed, type).broken());
+            violations.addAll(runWithRandomFaults(model, seed, type).violations());
         }
-        return broken;
+        return violations;
     }
 
     /** A buggy node that forgets its vote. */
-    private static final class Forgetful extends PaperNode {
-        private Forgetful(Simulation simulation, int id) {
+    private static final class DoubleVotingNode extends PaperNode {
+        private DoubleVotingNode(Simulation simulation, int id) {
             super(simulation, id);
         }
 
         @Override
-        void judge(Message request) {
-            votedFor = NOBODY;
-            super.judge(request);
+        void handleVoteRequest(Message request) {
+            votedFor = NONE;
+            super.handleVoteRequest(request);
         }
     }
 
     /** A buggy node that treats every candidate's log as up to date. */
-    private static final class Credulous extends PaperNode {
-        private Credulous(Simulation simulation, int id) {
+    private static final class LogCheckSkippingNode extends PaperNode {
+        private LogCheckSkippingNode(Simulation simulation, int id) {
             super(simulation, id);
         }
 
         @Override
-        void judge(Message request) {
-            super.judge(new Message(
+        void handleVoteRequest(Message request) {
+            super.handleVoteRequest(new Message(
                     request.kind(), request.from(), request.to(), request.term(), false, Long.MAX_VALUE, 0));
         }
     }
@@ -121,7 +122,7 @@ class SimulationTest {
     @EnumSource
     void waitsForEveryWriteToTheDisk(Protocol protocol) {
         ClusterModel model = model(protocol, 5)
-                .withNetwork(Network.alike(Delay.of(Duration.ZERO)))
+                .withNetwork(Network.uniform(Delay.of(Duration.ZERO)))
                 .withLoss(0)
                 .withDrift(0)
                 .withClients(true);
@@ -135,7 +136,7 @@ class SimulationTest {
 
     /** The follower that cannot win waits for the unresponsive leader, which delays its vote for the other follower. */
     @Test
-    void aSilentLeaderDelaysTheElectionOfRatis() {
+    void unresponsiveLeaderDelaysRatisElection() {
         ClusterModel model = ClusterModel.ratis(3, Duration.ofMillis(160), Duration.ofMillis(400))
                 .withDifferentLogs(1);
 
@@ -148,7 +149,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void equalSeedsGiveEqualRuns(Protocol protocol) {
+    void isDeterministicForSeed(Protocol protocol) {
         assertThat(steps(protocol, 7)).isEqualTo(steps(protocol, 7)).isNotEqualTo(steps(protocol, 8));
     }
 

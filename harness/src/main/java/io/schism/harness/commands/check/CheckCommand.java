@@ -149,24 +149,24 @@ public final class CheckCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
-        refuseWrongUsage();
-        Budget allowed = Budget.ofDefaults().withTime(budget).withThreads(threads);
+        validateOptions();
+        Budget checkBudget = Budget.ofDefaults().withTime(budget).withThreads(threads);
         PrintWriter out = out();
         CheckOutput output = json ? new CheckOutput.Json(out) : new CheckOutput.Text(out, err());
-        HistoryOptions reading = HistoryOptions.ofDefaults()
+        HistoryOptions historyOptions = HistoryOptions.ofDefaults()
                 .withIndependentTuples(independent)
                 .withOrder(order)
                 .withRenames(renames);
         List<Task> tasks = new ArrayList<>();
         for (Path path : paths) {
-            CheckSource source = CheckSource.of(path, reading);
+            CheckSource source = CheckSource.of(path, historyOptions);
             tasks.add(new Task(source, checker(source)));
         }
         Verdict worst = Verdict.VALID;
         boolean unread = false;
         for (Task task : tasks) {
             try {
-                List<CheckOutput.Checked> runs = checked(task, allowed);
+                List<CheckOutput.Checked> runs = checked(task, checkBudget);
                 for (CheckOutput.Checked run : runs) {
                     output.write(run);
                 }
@@ -178,7 +178,7 @@ public final class CheckCommand extends Subcommand {
                 }
             } catch (MalformedHistoryException e) {
                 // An unreadable file must not prevent the others from being checked.
-                output.unread(task.source().path(), String.valueOf(e.getMessage()));
+                output.unreadable(task.source().path(), String.valueOf(e.getMessage()));
                 unread = true;
             }
         }
@@ -194,12 +194,12 @@ public final class CheckCommand extends Subcommand {
     private record Task(CheckSource source, Optional<Checker> checker) {}
 
     private List<String> commandLine() {
-        List<String> words = new ArrayList<>(List.of("./schism"));
-        words.addAll(spec.commandLine().getParseResult().originalArgs());
-        return words;
+        List<String> command = new ArrayList<>(List.of("./schism"));
+        command.addAll(spec.commandLine().getParseResult().originalArgs());
+        return command;
     }
 
-    private void refuseWrongUsage() {
+    private void validateOptions() {
         if (model != null && workload != null) {
             throw new UsageException("--model (" + model + ") and --workload (" + workload
                     + ") are mutually exclusive; remove one of them");
@@ -217,7 +217,7 @@ public final class CheckCommand extends Subcommand {
             throw new UsageException("--repeat (" + repeat + ") must be at least 1");
         }
         if (report != null) {
-            refuseReport(report);
+            validateReportPath(report);
         }
         for (Path path : paths) {
             if (!path.equals(CheckSource.INPUT) && !Files.isReadable(path)) {
@@ -227,7 +227,7 @@ public final class CheckCommand extends Subcommand {
         }
     }
 
-    private void refuseReport(Path page) {
+    private void validateReportPath(Path page) {
         if (paths.size() > 1) {
             throw new UsageException(
                     "--report (" + page + ") accepts one PATH, not " + paths.size() + "; check the others without it");
@@ -242,11 +242,11 @@ public final class CheckCommand extends Subcommand {
     private Optional<Checker> checker(CheckSource source) {
         try {
             if (model != null) {
-                return Optional.of(source.chosen(model, CheckerChoice.model(model, options())));
+                return Optional.of(source.adapt(model, CheckerChoice.model(model, options())));
             }
             return workload != null
-                    ? Optional.of(source.chosen(workload, CheckerChoice.workload(workload, options())))
-                    : source.ownChecker(options());
+                    ? Optional.of(source.adapt(workload, CheckerChoice.workload(workload, options())))
+                    : source.defaultChecker(options());
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -273,25 +273,26 @@ public final class CheckCommand extends Subcommand {
     }
 
     /** Checks every run in the source. */
-    private List<CheckOutput.Checked> checked(Task task, Budget allowed) throws IOException {
+    private List<CheckOutput.Checked> checked(Task task, Budget checkBudget) throws IOException {
         List<RecordedHistory> runs = task.source().read();
-        Optional<Operation> keyed = independent || (task.checker().isPresent() && !CheckerChoice.ofOneSystem(workload))
-                ? Optional.empty()
-                : KeysApart.keyed(runs.get(0).history());
-        Optional<CheckSource> apart = keyed.filter(first -> runs.stream()
+        Optional<Operation> keyed =
+                independent || (task.checker().isPresent() && !CheckerChoice.isSystemSpecific(workload))
+                        ? Optional.empty()
+                        : IndependentKeys.keyed(runs.get(0).history());
+        Optional<CheckSource> splitSource = keyed.filter(first -> runs.stream()
                         .skip(1)
-                        .allMatch(run -> KeysApart.keyed(run.history()).isPresent()))
-                .flatMap(operation -> task.source().withKeysApart());
-        List<String> notes = apart.isPresent()
-                ? List.of(KeysApart.words(keyed.get())
+                        .allMatch(run -> IndependentKeys.keyed(run.history()).isPresent()))
+                .flatMap(operation -> task.source().withIndependentKeys());
+        List<String> notes = splitSource.isPresent()
+                ? List.of(IndependentKeys.describe(keyed.get())
                         + ", so values were split into key and value, as with --independent")
                 : List.of();
-        HistoryChecking.Request request = new HistoryChecking.Request(model, workload, options(), allowed, repeat);
+        HistoryChecking.Request request = new HistoryChecking.Request(model, workload, options(), checkBudget, repeat);
         List<CheckOutput.Checked> results = new ArrayList<>();
-        for (RecordedHistory run : apart.isPresent() ? apart.get().read() : runs) {
+        for (RecordedHistory run : splitSource.isPresent() ? splitSource.get().read() : runs) {
             try {
                 results.add(new HistoryChecking(task.source(), run, request, notes)
-                        .check(task.checker(), independent || apart.isPresent()));
+                        .check(task.checker(), independent || splitSource.isPresent()));
             } catch (IllegalArgumentException e) {
                 throw new UsageException(String.valueOf(e.getMessage())); // The options do not fit the guessed model.
             }

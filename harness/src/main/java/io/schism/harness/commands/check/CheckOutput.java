@@ -8,7 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
-import io.schism.results.cluster.Exposures;
+import io.schism.results.cluster.CoverageChecker;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -28,7 +28,7 @@ interface CheckOutput {
     void write(Checked checked) throws IOException;
 
     /** Reports an unreadable file. The message includes the file name, line and column. */
-    void unread(Path path, String complaint) throws IOException;
+    void unreadable(Path path, String message) throws IOException;
 
     /**
      * The result of checking one file.
@@ -59,24 +59,24 @@ interface CheckOutput {
      * @param err receives errors about unreadable files
      */
     record Text(PrintWriter out, PrintWriter err) implements CheckOutput {
-        private static final int SHOWN = 3;
+        private static final int MAX_SHOWN = 3;
         private static final String INDENT = "    ";
 
         @Override
         public void write(Checked checked) {
-            out.println(checked.result().verdict().word() + "  " + duration(checked.millis()) + "  " + checked.path());
+            out.println(checked.result().verdict().id() + "  " + duration(checked.millis()) + "  " + checked.path());
             checked.dropped().ifPresent(dropped -> detail("Ignored " + dropped));
             checked.notes().forEach(note -> detail(note));
             if (checked.result().verdict() != Verdict.VALID) {
                 explain(checked);
             }
-            Exposures.in(checked.result()).ifPresent(tried -> detail("coverage: " + tried));
+            CoverageChecker.in(checked.result()).ifPresent(coverage -> detail("coverage: " + coverage));
             out.flush();
         }
 
         @Override
-        public void unread(Path path, String complaint) {
-            err.println("schism: " + complaint);
+        public void unreadable(Path path, String message) {
+            err.println("schism: " + message);
             err.flush();
         }
 
@@ -97,11 +97,11 @@ interface CheckOutput {
                 detail(checked.result().reason());
                 return;
             }
-            for (Evidence shown : evidence.subList(0, Math.min(SHOWN, evidence.size()))) {
+            for (Evidence shown : evidence.subList(0, Math.min(MAX_SHOWN, evidence.size()))) {
                 detail(shown.contradiction() + " [" + shown.title() + "]");
             }
-            if (evidence.size() > SHOWN) {
-                detail("… and " + (evidence.size() - SHOWN) + " more; --json shows them");
+            if (evidence.size() > MAX_SHOWN) {
+                detail("… and " + (evidence.size() - MAX_SHOWN) + " more; --json shows them");
             }
         }
     }
@@ -121,9 +121,9 @@ interface CheckOutput {
         }
 
         @Override
-        public void unread(Path path, String complaint) throws IOException {
-            CheckResult unread = CheckResult.unknown("reader", complaint);
-            write(new Checked(path, unread, 0, History.of(List.of()), Optional.empty(), List.of()));
+        public void unreadable(Path path, String message) throws IOException {
+            CheckResult unreadable = CheckResult.unknown("reader", message);
+            write(new Checked(path, unreadable, 0, History.of(List.of()), Optional.empty(), List.of()));
         }
 
         private static void write(JsonGenerator generator, Checked checked) throws IOException {
@@ -131,7 +131,7 @@ interface CheckOutput {
             generator.writeStartObject();
             generator.writeStringField("path", checked.path().toString());
             generator.writeStringField("checker", result.checker());
-            generator.writeStringField("verdict", result.verdict().word());
+            generator.writeStringField("verdict", result.verdict().id());
             generator.writeStringField("reason", result.reason());
             generator.writeNumberField("millis", Math.round(checked.millis() * 1000) / 1000.0);
             generator.writeNumberField("operations", checked.history().invocations());
@@ -192,10 +192,10 @@ interface CheckOutput {
     /** Returns the sorted names that a result and its parts list under this key of their details. */
     private static Set<String> listed(CheckResult result, String key) {
         Set<String> words = new TreeSet<>();
-        Object given = result.details().get(key);
-        if (given instanceof Map<?, ?> counted) {
+        Object value = result.details().get(key);
+        if (value instanceof Map<?, ?> counted) {
             counted.keySet().forEach(word -> words.add(String.valueOf(word)));
-        } else if (given instanceof Collection<?> list) {
+        } else if (value instanceof Collection<?> list) {
             list.forEach(word -> words.add(String.valueOf(word)));
         }
         for (CheckResult part : result.parts()) {

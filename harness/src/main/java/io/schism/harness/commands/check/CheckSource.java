@@ -21,7 +21,8 @@ interface CheckSource {
     Path INPUT = Path.of("-");
 
     /** History file names in a Jepsen store directory, in order of preference. */
-    List<String> OF_JEPSEN = List.of("history.edn", "history.edn.gz", "history.json", "history.txt", "history.txt.gz");
+    List<String> JEPSEN_HISTORY_FILES =
+            List.of("history.edn", "history.edn.gz", "history.json", "history.txt", "history.txt.gz");
 
     /**
      * Returns the source at this path.
@@ -43,27 +44,27 @@ interface CheckSource {
         if (!Files.isDirectory(path)) {
             return new PlainFile(path, path, options);
         }
-        return OF_JEPSEN.stream()
+        return JEPSEN_HISTORY_FILES.stream()
                 .map(path::resolve)
                 .filter(Files::isReadable)
                 .findFirst()
                 .map(file -> new PlainFile(path, file, options))
-                .orElseThrow(() -> nothingIn(path));
+                .orElseThrow(() -> noHistoryError(path));
     }
 
-    private static UsageException nothingIn(Path folder) {
-        try (Stream<Path> below = Files.walk(folder, 4)) {
-            return below.filter(file ->
-                            OF_JEPSEN.contains(String.valueOf(file.getFileName())) || file.endsWith("history.jsonl"))
+    private static UsageException noHistoryError(Path directory) {
+        try (Stream<Path> below = Files.walk(directory, 4)) {
+            return below.filter(file -> JEPSEN_HISTORY_FILES.contains(String.valueOf(file.getFileName()))
+                            || file.endsWith("history.jsonl"))
                     .map(file -> new UsageException(
-                            folder + " contains several runs; specify one of them, such as " + file.getParent()))
+                            directory + " contains several runs; specify one of them, such as " + file.getParent()))
                     .sorted((one, other) ->
                             String.valueOf(other.getMessage()).compareTo(String.valueOf(one.getMessage())))
                     .findFirst()
-                    .orElseGet(() -> new UsageException(folder
+                    .orElseGet(() -> new UsageException(directory
                             + " contains no history.jsonl or history.edn; specify a run directory or a history file"));
         } catch (IOException | java.io.UncheckedIOException e) {
-            return new UsageException(folder + " cannot be read: " + e.getMessage());
+            return new UsageException(directory + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -78,19 +79,19 @@ interface CheckSource {
      *
      * @throws UsageException if the source's metadata is missing, or the checker does not accept the options
      */
-    Optional<Checker> ownChecker(CheckerOptions given);
+    Optional<Checker> defaultChecker(CheckerOptions checkerOptions);
 
     /**
      * Adapts the checker that the user selected to this source.
      *
      * @param name the name that the user gave
      */
-    default Checker chosen(String name, Checker checker) {
+    default Checker adapt(String name, Checker checker) {
         return checker;
     }
 
     /** Returns this source with values split into key and value, or empty if it cannot be read again. */
-    default Optional<CheckSource> withKeysApart() {
+    default Optional<CheckSource> withIndependentKeys() {
         return Optional.empty();
     }
 
@@ -119,12 +120,12 @@ interface CheckSource {
         }
 
         @Override
-        public Optional<Checker> ownChecker(CheckerOptions given) {
+        public Optional<Checker> defaultChecker(CheckerOptions checkerOptions) {
             return Optional.empty();
         }
 
         @Override
-        public Optional<CheckSource> withKeysApart() {
+        public Optional<CheckSource> withIndependentKeys() {
             return file.equals(INPUT) || !Files.isRegularFile(file) || options.independentTuples()
                     ? Optional.empty()
                     : Optional.of(new PlainFile(path, file, options.withIndependentTuples(true)));

@@ -41,8 +41,8 @@ final class CheckerChoice {
      *
      * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
-    static Checker model(String name, CheckerOptions given) {
-        return CheckerCatalog.names().contains(name) ? checker(name, given) : workload(name, given);
+    static Checker model(String name, CheckerOptions options) {
+        return CheckerCatalog.names().contains(name) ? checker(name, options) : workload(name, options);
     }
 
     /**
@@ -50,17 +50,17 @@ final class CheckerChoice {
      *
      * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
-    static Checker workload(String name, CheckerOptions given) {
+    static Checker workload(String name, CheckerOptions options) {
         Optional<SessionWorkload> workload = find(name);
         if (workload.isPresent()) {
-            refuseForeignOptions(workload.get(), given);
-            return new WorkloadChecker(name, workload.get().checkers(given));
+            rejectUnsupportedOptions(workload.get(), options);
+            return new WorkloadChecker(name, workload.get().checkers(options));
         }
         if (CheckerCatalog.names().contains(name)) {
-            return checker(name, given);
+            return checker(name, options);
         }
         throw new IllegalArgumentException(
-                "there is no workload, model or checker '" + name + "'" + Spelling.choice(name, names()));
+                "there is no workload, model or checker '" + name + "'" + Spelling.hint(name, names()));
     }
 
     /** Returns the options of what {@link #workload} (if {@code workloadFirst}) or {@link #model} would choose. */
@@ -71,9 +71,9 @@ final class CheckerChoice {
                 .orElseGet(() -> CheckerCatalog.optionsOf(name));
     }
 
-    private static Checker checker(String name, CheckerOptions given) {
-        refuseForeignOptions("checker " + name, CheckerCatalog.optionsOf(name), given);
-        return CheckerCatalog.named(name, given);
+    private static Checker checker(String name, CheckerOptions options) {
+        rejectUnsupportedOptions("checker " + name, CheckerCatalog.optionsOf(name), options);
+        return CheckerCatalog.named(name, options);
     }
 
     /** Returns the workload with this name. */
@@ -85,7 +85,7 @@ final class CheckerChoice {
      * Returns whether the workload is system-specific. Such workloads use their system's history format, such as
      * Maelstrom's.
      */
-    static boolean ofOneSystem(@Nullable String name) {
+    static boolean isSystemSpecific(@Nullable String name) {
         return name != null
                 && find(name).isPresent()
                 && Workloads.all().stream()
@@ -103,18 +103,19 @@ final class CheckerChoice {
      *
      * @throws UsageException naming the first such option
      */
-    static void refuseForeignOptions(Workload workload, CheckerOptions given) {
-        refuseForeignOptions("workload " + workload.name(), workload.checkerOptions(), given);
+    static void rejectUnsupportedOptions(Workload workload, CheckerOptions options) {
+        rejectUnsupportedOptions("workload " + workload.name(), workload.checkerOptions(), options);
     }
 
-    private static void refuseForeignOptions(String judge, Set<CheckerOptions.Name> taken, CheckerOptions given) {
-        for (CheckerOptions.Name name : given.given()) {
-            if (!taken.contains(name)) {
-                throw new UsageException(name.flag() + " has no effect with " + judge + "; "
-                        + (taken.isEmpty()
+    private static void rejectUnsupportedOptions(
+            String subject, Set<CheckerOptions.Name> supportedOptions, CheckerOptions options) {
+        for (CheckerOptions.Name name : options.overrides()) {
+            if (!supportedOptions.contains(name)) {
+                throw new UsageException(name.flag() + " has no effect with " + subject + "; "
+                        + (supportedOptions.isEmpty()
                                 ? "remove it"
                                 : "use only "
-                                        + taken.stream()
+                                        + supportedOptions.stream()
                                                 .map(CheckerOptions.Name::flag)
                                                 .collect(Collectors.joining(", ")))
                         + ", or choose another checker with --model");
@@ -126,12 +127,12 @@ final class CheckerChoice {
     private record WorkloadChecker(String name, List<Checker> checkers) implements Checker {
         @Override
         public CheckResult check(History history, Budget budget) {
-            History known = ForeignWords.translated(history);
+            History known = HistoryTranslator.translated(history);
             CheckResult result = decisive(known, budget);
             if (result.verdict() != Verdict.UNKNOWN) {
                 return result;
             }
-            CheckResult atEnd = ForeignWords.withFinalReads(known)
+            CheckResult atEnd = HistoryTranslator.withFinalReads(known)
                     .map(marked -> decisive(marked, budget))
                     .orElse(result);
             return atEnd.verdict() == Verdict.INVALID

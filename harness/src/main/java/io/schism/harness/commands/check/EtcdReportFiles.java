@@ -31,8 +31,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     private static final String WORKLOAD = "store";
     private static final Set<String> NAMES = Set.of("operations.json", "watch.json");
-    private static final int PEEK = 512;
-    private static final int DEEPEST = 4;
+    private static final int HEADER_BYTES = 512;
+    private static final int MAX_DEPTH = 4;
 
     /**
      * Returns the report at this path, or empty if there is none.
@@ -45,13 +45,13 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
                 return Optional.of(new EtcdReportFiles(path, List.of(path)));
             }
             List<Path> files = Files.isDirectory(path)
-                    ? below(path)
-                    : Files.isRegularFile(path) && begins(path) ? List.of(path) : List.of();
+                    ? findReportFiles(path)
+                    : Files.isRegularFile(path) && hasReportHeader(path) ? List.of(path) : List.of();
             if (files.isEmpty()) {
                 return Optional.empty();
             }
-            refuseSeveral(path, files);
-            refusePart(path, files);
+            rejectMultipleReports(path, files);
+            rejectPartialReport(path, files);
             return Optional.of(new EtcdReportFiles(path, files));
         } catch (IOException | UncheckedIOException e) {
             throw new UsageException(path + " cannot be read: " + e.getMessage());
@@ -64,27 +64,27 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
                 && (name.endsWith(".tar.gz") || name.endsWith(".tgz") || name.endsWith(".tar"));
     }
 
-    private static List<Path> below(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder, DEEPEST)) {
+    private static List<Path> findReportFiles(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory, MAX_DEPTH)) {
             return all.filter(file -> NAMES.contains(String.valueOf(file.getFileName())))
                     .sorted()
-                    .filter(EtcdReportFiles::begins)
+                    .filter(EtcdReportFiles::hasReportHeader)
                     .toList();
         }
     }
 
-    private static boolean begins(Path file) {
+    private static boolean hasReportHeader(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return EtcdReport.begins(new String(in.readNBytes(PEEK), StandardCharsets.UTF_8));
+            return EtcdReport.isReportFile(new String(in.readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Rejects a path with several reports, because their revisions are unrelated. */
-    private static void refuseSeveral(Path path, List<Path> files) {
+    private static void rejectMultipleReports(Path path, List<Path> files) {
         List<String> reports =
-                files.stream().map(EtcdReportFiles::folder).distinct().toList();
+                files.stream().map(EtcdReportFiles::directory).distinct().toList();
         if (reports.size() > 1) {
             throw new UsageException(path + " contains " + reports.size()
                     + " etcd robustness reports; specify one of them, such as " + reports.get(0));
@@ -92,12 +92,12 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     }
 
     /** Returns the directory of the report that contains the file. */
-    private static String folder(Path file) {
+    private static String directory(Path file) {
         return file.toAbsolutePath().normalize().toString().replaceFirst("(/client-[^/]*)?/[^/]*$", "");
     }
 
     /** Rejects a single client's files, because they lack the writes of the other clients. */
-    private static void refusePart(Path path, List<Path> files) throws IOException {
+    private static void rejectPartialReport(Path path, List<Path> files) throws IOException {
         Path client = files.get(0).toAbsolutePath().normalize().getParent();
         Path report = client == null ? null : client.getParent();
         if (client == null
@@ -107,7 +107,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
                         .allMatch(file -> file.toAbsolutePath().normalize().startsWith(client))) {
             return;
         }
-        if (below(report).size() > files.size()) {
+        if (findReportFiles(report).size() > files.size()) {
             throw new UsageException(
                     path + " covers only one client of an etcd robustness report; specify the whole report: " + report);
         }
@@ -151,13 +151,13 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     }
 
     @Override
-    public Optional<Checker> ownChecker(CheckerOptions given) {
-        CheckerChoice.workload(WORKLOAD, given); // refuses options that have no effect
+    public Optional<Checker> defaultChecker(CheckerOptions options) {
+        CheckerChoice.workload(WORKLOAD, options); // refuses options that have no effect
         return Optional.of(EtcdReport.checker());
     }
 
     @Override
-    public Checker chosen(String name, Checker checker) {
+    public Checker adapt(String name, Checker checker) {
         if (!name.equals(WORKLOAD)) {
             throw new UsageException(path + " is an etcd robustness report, which " + name
                     + " cannot check; remove the option, or use --workload store");

@@ -83,7 +83,7 @@ final class HistoryChecking {
             applyFormatDefaults();
         }
         Checker checker = plain ? checker(options) : chosen.orElseThrow();
-        CheckResult result = Liveness.require(timed(keysSplit ? checker : new KeysApart(checker)), history);
+        CheckResult result = Liveness.require(timed(keysSplit ? checker : new IndependentKeys(checker)), history);
         if (!plain) {
             return result;
         }
@@ -115,29 +115,30 @@ final class HistoryChecking {
             return false;
         }
         name = guess.name();
-        boolean empty = options.initial() == null && recorded.initial() == null && ModelGuess.emptyAtFirst(history);
+        boolean empty =
+                options.initial() == null && recorded.initial() == null && ModelGuess.startsWithEmptyString(history);
         options = empty ? options.withInitial("") : options;
-        notes.add("Assumed --model " + name + (empty ? " --initial '\"\"'" : "") + ": " + guess.because());
+        notes.add("Assumed --model " + name + (empty ? " --initial '\"\"'" : "") + ": " + guess.reason());
         return true;
     }
 
     private void applyFormatDefaults() {
-        Set<Name> taken = CheckerChoice.optionsOf(requireNonNull(name), request.workload() != null);
-        if (recorded.initial() != null && options.initial() == null && taken.contains(Name.INITIAL)) {
+        Set<Name> supportedOptions = CheckerChoice.optionsOf(requireNonNull(name), request.workload() != null);
+        if (recorded.initial() != null && options.initial() == null && supportedOptions.contains(Name.INITIAL)) {
             options = options.withInitial(recorded.initial());
             notes.add("Assumed --initial '" + OperationJson.text(recorded.initial())
                     + "': the convention of this format");
         }
-        if (!recorded.realTime() && options.consistency().isEmpty() && taken.contains(Name.CONSISTENCY)) {
+        if (!recorded.realTime() && options.consistency().isEmpty() && supportedOptions.contains(Name.CONSISTENCY)) {
             options = options.withConsistency(List.of(SESSION_SERIALIZABLE));
             notes.add("Assumed --consistency " + SESSION_SERIALIZABLE + ": this format has no real-time order");
         }
     }
 
-    private Checker checker(CheckerOptions given) {
+    private Checker checker(CheckerOptions checkerOptions) {
         return request.workload() != null
-                ? CheckerChoice.workload(request.workload(), given)
-                : CheckerChoice.model(requireNonNull(name), given);
+                ? CheckerChoice.workload(request.workload(), checkerOptions)
+                : CheckerChoice.model(requireNonNull(name), checkerOptions);
     }
 
     /** Returns the worst result of all repetitions, and records their median time. */
@@ -147,7 +148,7 @@ final class HistoryChecking {
         CheckResult worst = null;
         for (int i = 0; i < repeat; i++) {
             long start = System.nanoTime();
-            CheckResult result = CombinedChecker.careful(checker, history, request.budget());
+            CheckResult result = CombinedChecker.checkSafely(checker, history, request.budget());
             times[i] = (System.nanoTime() - start) / 1e6;
             worst = worst == null || result.verdict().compareTo(worst.verdict()) > 0 ? result : worst;
         }
@@ -171,7 +172,7 @@ final class HistoryChecking {
         }
         return option.map(hint -> invalid.reason() + "; " + hint + " (otherwise, confirm the violation with --model "
                         + name + ")")
-                .or(() -> ModelFit.otherShape(modelOf(invalid), history))
+                .or(() -> ModelFit.shapeMismatch(modelOf(invalid), history))
                 .map(reason -> CheckResult.unknown(invalid.checker(), reason))
                 .orElse(invalid);
     }
@@ -188,12 +189,14 @@ final class HistoryChecking {
         if (invalid.details().get("anomalies") instanceof Map<?, ?> found
                 && found.keySet().equals(Set.of("negative-balance"))) {
             Checker lenient = checker(options.withNegativeBalances(true));
-            return CombinedChecker.careful(lenient, history, request.budget()).verdict() == Verdict.VALID
+            return CombinedChecker.checkSafely(lenient, history, request.budget())
+                                    .verdict()
+                            == Verdict.VALID
                     ? Optional.of("valid with --negative-balances, if overdrafts are allowed")
                     : Optional.empty();
         }
         return options.initial() == null
-                ? EarlierValue.hint(value -> checker(options.withInitial(value)), history, request.budget())
+                ? InitialValueHint.hint(value -> checker(options.withInitial(value)), history, request.budget())
                 : Optional.empty();
     }
 }

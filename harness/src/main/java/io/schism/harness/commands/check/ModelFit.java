@@ -42,7 +42,7 @@ final class ModelFit {
     private static final Set<String> REGISTERS = Set.of("register", "cas-register", "kv");
     private static final Set<String> READS = Set.of("read", "get");
     private static final Set<String> WRITES = Set.of("write", "put", "append", "add");
-    private static final int SHOWN = 8;
+    private static final int MAX_SHOWN = 8;
 
     private ModelFit() {}
 
@@ -63,7 +63,8 @@ final class ModelFit {
     }
 
     private static String listed(SortedSet<String> names) {
-        return names.stream().limit(SHOWN).collect(Collectors.joining(", ")) + (names.size() > SHOWN ? ", …" : "");
+        return names.stream().limit(MAX_SHOWN).collect(Collectors.joining(", "))
+                + (names.size() > MAX_SHOWN ? ", …" : "");
     }
 
     /** Describes a history for which no model could be guessed. */
@@ -90,13 +91,13 @@ final class ModelFit {
                         + " of " + checker + ", which supports " + String.join(", ", known)
                         + "; choose another --model, or use --rename "
                         + unknown.stream()
-                                .limit(SHOWN)
+                                .limit(MAX_SHOWN)
                                 .map(name -> name + "=NAME")
                                 .collect(Collectors.joining(",")));
     }
 
     /** Describes a history in which no read returns the kind of value that is written, as if results were wrapped. */
-    static Optional<String> otherShape(String checker, History history) {
+    static Optional<String> shapeMismatch(String checker, History history) {
         boolean set = checker.equals("set-full");
         if (!set && !REGISTERS.contains(checker)) {
             return Optional.empty();

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * A model inferred from the operation names and value shapes of a history.
  *
  * @param name a value for {@code --model}
- * @param because the reason for the choice, as a lowercase clause
+ * @param reason the reason for the choice, as a lowercase clause
  */
-record ModelGuess(String name, String because) {
+record ModelGuess(String name, String reason) {
     /** Fallback models by operation names. The first entry whose names all occur in the history wins. */
-    private static final List<Map.Entry<Set<String>, String>> WORDS = List.of(
+    private static final List<Map.Entry<Set<String>, String>> MODELS_BY_OPERATIONS = List.of(
             Map.entry(Set.of("transfer"), "bank"),
             Map.entry(Set.of("enqueue"), "total-queue"),
             Map.entry(Set.of("dequeue"), "total-queue"),
@@ -56,10 +56,10 @@ record ModelGuess(String name, String because) {
             stepsOf(operation.value(), steps);
             store |= operation.value() instanceof Map<?, ?> request && request.get("key") instanceof String;
             lists |= operation.f().equals("write") && operation.value() instanceof List<?>;
-            versions |= operation.f().equals("read") && KeysApart.NOTHING.equals(operation.value());
+            versions |= operation.f().equals("read") && IndependentKeys.VERSIONED_READ.equals(operation.value());
             last |= operation.f().equals("read") && "final".equals(operation.value());
-            boolean answered = operation.f().equals("read") && operation.type() == Operation.Type.OK;
-            read = answered && operation.value() != null ? operation.value() : read;
+            boolean successfulRead = operation.f().equals("read") && operation.type() == Operation.Type.OK;
+            read = successfulRead && operation.value() != null ? operation.value() : read;
         }
         if (!steps.isEmpty()) {
             return ofSteps(steps, names);
@@ -82,7 +82,7 @@ record ModelGuess(String name, String because) {
         if (read instanceof List<?> && names.contains("write") && !lists) {
             return Optional.empty(); // reads return lists, but no list is written
         }
-        return WORDS.stream()
+        return MODELS_BY_OPERATIONS.stream()
                 .filter(row -> names.containsAll(row.getKey()))
                 .findFirst()
                 .map(row -> new ModelGuess(row.getValue(), "the operations are " + String.join(", ", names)))
@@ -111,7 +111,7 @@ record ModelGuess(String name, String because) {
     }
 
     /** Returns whether unwritten keys read as the empty string, as is common in Go programs. */
-    static boolean emptyAtFirst(History history) {
+    static boolean startsWithEmptyString(History history) {
         boolean empty = false;
         boolean unset = false;
         for (Operation operation : history.operations()) {

@@ -14,7 +14,7 @@ import io.schism.harness.run.CombinedChecker;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.cluster.Exposures;
+import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.report.Report;
 import io.schism.results.store.ObservationLog;
 import io.schism.results.store.RunDirectory;
@@ -69,27 +69,27 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
     }
 
     @Override
-    public Optional<Checker> ownChecker(CheckerOptions given) {
+    public Optional<Checker> defaultChecker(CheckerOptions checkerOptions) {
         RunInfo info = run.readInfo()
                 .orElseThrow(() -> new UsageException(run.infoFile()
                         + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
         List<Checker> checkers = new ArrayList<>(workload(info)
-                .map(workload -> checkers(workload, info, given))
-                .orElseGet(() -> List.of(CheckerChoice.workload(info.workload(), given))));
+                .map(workload -> checkers(workload, info, checkerOptions))
+                .orElseGet(() -> List.of(CheckerChoice.workload(info.workload(), checkerOptions))));
         replicas().ifPresent(checkers::add);
-        checkers.add(new Exposures(info, run.readFaults(), run.readRoles(), run.readSnapshots()));
+        checkers.add(new CoverageChecker(info, run.readFaults(), run.readRoles(), run.readSnapshots()));
         Optional<CheckResult> recorded = run.readVerdict();
-        Checker again = new CombinedChecker(
-                "run", checkers, recorded.map(CheckResult::parts).orElseGet(this::brokenOff));
-        return Optional.of(recorded.<Checker>map(
-                        before -> new SameHistory(again, before, given.given().isEmpty()))
-                .orElse(again));
+        Checker recheck = new CombinedChecker(
+                "run", checkers, recorded.map(CheckResult::parts).orElseGet(this::incompleteRunResults));
+        return Optional.of(recorded.<Checker>map(originalResult -> new RecheckedRun(
+                        recheck, originalResult, checkerOptions.overrides().isEmpty()))
+                .orElse(recheck));
     }
 
     @Override
-    public Checker chosen(String name, Checker checker) {
+    public Checker adapt(String name, Checker checker) {
         return run.readVerdict()
-                .<Checker>map(before -> new SameHistory(checker, before, false))
+                .<Checker>map(originalResult -> new RecheckedRun(checker, originalResult, false))
                 .orElse(checker);
     }
 
@@ -98,35 +98,36 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
      * JUnit.
      */
     private static Optional<SessionWorkload> workload(RunInfo info) {
-        List<SessionWorkload> own = Systems.names().contains(info.system())
+        List<SessionWorkload> systemWorkloads = Systems.names().contains(info.system())
                 ? Systems.named(info.system()).workloads()
                 : OwnSystems.workloads("");
-        return Stream.concat(own.stream(), Workloads.all().stream())
+        return Stream.concat(systemWorkloads.stream(), Workloads.all().stream())
                 .filter(workload -> workload.name().equals(info.workload()))
                 .findFirst();
     }
 
-    private static List<Checker> checkers(Workload workload, RunInfo info, CheckerOptions given) {
-        CheckerChoice.refuseForeignOptions(workload, given);
-        return workload.runCheckers(settings(info), given.given().isEmpty() ? promise(info) : given);
+    private static List<Checker> checkers(Workload workload, RunInfo info, CheckerOptions checkerOptions) {
+        CheckerChoice.rejectUnsupportedOptions(workload, checkerOptions);
+        return workload.runCheckers(
+                settings(info), checkerOptions.overrides().isEmpty() ? guarantees(info) : checkerOptions);
     }
 
     /** Returns the guarantees that the original run was checked against. */
-    private static CheckerOptions promise(RunInfo info) {
+    private static CheckerOptions guarantees(RunInfo info) {
         return Systems.all().stream()
                 .filter(system -> system.name().equals(info.system()))
                 .findFirst()
-                .map(system -> system.promise(info.settings()))
+                .map(system -> system.guarantees(info.settings()))
                 .orElseGet(CheckerOptions::ofDefaults);
     }
 
     /** Returns unknown for a run without a verdict: it may lack the final reads that would expose its last faults. */
-    private List<CheckResult> brokenOff() {
+    private List<CheckResult> incompleteRunResults() {
         return List.of(CheckResult.unknown(
                 "harness",
                 "the run did not finish"
                         + run.readFaults().stream()
-                                .filter(fault -> !fault.proven() || fault.healed() == null)
+                                .filter(fault -> !fault.verified() || fault.healed() == null)
                                 .findFirst()
                                 .map(open -> ", and whether " + open.name() + " was injected and healed is unknown")
                                 .orElse("")

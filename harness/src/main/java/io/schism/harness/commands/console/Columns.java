@@ -9,9 +9,9 @@ public final class Columns {
     private Columns() {}
 
     /** Formats a header line and one line per row. Each column function extracts a cell from a row. */
-    public static <T> String aligned(List<String> heads, List<T> rows, List<Function<T, String>> columns) {
+    public static <T> String aligned(List<String> headers, List<T> rows, List<Function<T, String>> columns) {
         List<List<String>> lines = new ArrayList<>();
-        lines.add(heads);
+        lines.add(headers);
         rows.forEach(row ->
                 lines.add(columns.stream().map(column -> column.apply(row)).toList()));
         StringBuilder text = new StringBuilder();

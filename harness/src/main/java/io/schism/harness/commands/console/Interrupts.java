@@ -21,8 +21,8 @@ public final class Interrupts implements AutoCloseable {
     /** Never counts as a second signal: a closing terminal can send it twice, from the shell and from the kernel. */
     private static final String HANGUP = "SIGHUP";
 
-    private final Object[] former = new Object[SIGNALS.length];
-    private final AtomicBoolean asked = new AtomicBoolean();
+    private final Object[] previousHandlers = new Object[SIGNALS.length];
+    private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final Runnable stop;
 
     private Interrupts(Runnable stop) {
@@ -37,7 +37,7 @@ public final class Interrupts implements AutoCloseable {
             Object handler = Proxy.newProxyInstance(
                     Interrupts.class.getClassLoader(), new Class<?>[] {handlerType}, new Handler(interrupts));
             for (int i = 0; i < SIGNALS.length; i++) {
-                interrupts.former[i] = handle(SIGNALS[i], handlerType, handler);
+                interrupts.previousHandlers[i] = handle(SIGNALS[i], handlerType, handler);
             }
         } catch (ReflectiveOperationException | IllegalArgumentException unavailable) {
             return interrupts; // a signal will terminate the JVM without a verdict
@@ -46,20 +46,20 @@ public final class Interrupts implements AutoCloseable {
     }
 
     /** Returns whether a signal was received. */
-    public boolean asked() {
-        return asked.get();
+    public boolean stopRequested() {
+        return stopRequested.get();
     }
 
-    private void ask() {
-        surrounding().ifPresent(Interrupts::ask);
-        if (!asked.getAndSet(true)) {
+    private void requestStop() {
+        enclosing().ifPresent(Interrupts::requestStop);
+        if (!stopRequested.getAndSet(true)) {
             new Thread(stop, "schism-stop").start();
         }
     }
 
     /** Returns the enclosing handler. Checks all signals, because a background process has no SIGINT handler. */
-    private Optional<Interrupts> surrounding() {
-        for (Object outer : former) {
+    private Optional<Interrupts> enclosing() {
+        for (Object outer : previousHandlers) {
             if (outer != null
                     && Proxy.isProxyClass(outer.getClass())
                     && Proxy.getInvocationHandler(outer) instanceof Handler handler) {
@@ -75,10 +75,10 @@ public final class Interrupts implements AutoCloseable {
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) {
             if (method.getName().equals("handle")) {
                 boolean hangup = arguments != null && HANGUP.equals(String.valueOf(arguments[0]));
-                if (interrupts.asked() && !hangup) {
+                if (interrupts.stopRequested() && !hangup) {
                     Runtime.getRuntime().halt(ExitCode.HARNESS.number());
                 }
-                interrupts.ask();
+                interrupts.requestStop();
                 return null;
             }
             return method.getName().equals("hashCode") ? System.identityHashCode(proxy) : (Object) false;
@@ -96,8 +96,8 @@ public final class Interrupts implements AutoCloseable {
     public void close() {
         try {
             for (int i = 0; i < SIGNALS.length; i++) {
-                if (former[i] != null) {
-                    handle(SIGNALS[i], Class.forName("sun.misc.SignalHandler"), former[i]);
+                if (previousHandlers[i] != null) {
+                    handle(SIGNALS[i], Class.forName("sun.misc.SignalHandler"), previousHandlers[i]);
                 }
             }
         } catch (InvocationTargetException gone) {

@@ -12,14 +12,14 @@ import java.util.TimerTask;
 import java.util.function.Supplier;
 
 /**
- * Displays the progress of a run. On a terminal it rewrites one line below the output of {@link #say}; otherwise it
+ * Displays the progress of a run. On a terminal it rewrites one line below the output of {@link #println}; otherwise it
  * prints a new line periodically. Thread-safe.
  */
 public final class ProgressLine implements AutoCloseable {
     private static final int PLAIN_SECONDS = 10;
     private static final String ERASE = "\r\u001b[K";
     /** Disables line wrapping, so the terminal width need not be known. */
-    private static final String CUT = "\u001b[?7l";
+    private static final String NO_WRAP = "\u001b[?7l";
 
     private static final String WRAP = "\u001b[?7h";
     private static final Progress NOTHING = new Progress(0, 0, 0, 0, 0);
@@ -42,38 +42,38 @@ public final class ProgressLine implements AutoCloseable {
 
     /** Starts displaying the progress of a run with the given time limit. */
     public void follow(RunProgress run, Duration limit) {
-        follow(() -> words(run, limit));
+        follow(() -> status(run, limit));
     }
 
     /** Starts displaying the supplied text, which is polled periodically. */
-    public void follow(Supplier<String> words) {
+    public void follow(Supplier<String> status) {
         int seconds = rewrites ? 1 : PLAIN_SECONDS;
-        TimerTask showing = new TimerTask() {
+        TimerTask refreshTask = new TimerTask() {
             @Override
             public void run() {
-                show(words);
+                show(status);
             }
         };
-        timer.schedule(showing, seconds * 1000L, seconds * 1000L);
+        timer.schedule(refreshTask, seconds * 1000L, seconds * 1000L);
     }
 
     /** Prints a permanent line above the progress line. */
-    public synchronized void say(String line) {
+    public synchronized void println(String line) {
         erase();
         out.println(line);
         out.flush();
     }
 
     void show(RunProgress run, Duration limit) {
-        show(() -> words(run, limit));
+        show(() -> status(run, limit));
     }
 
-    private synchronized void show(Supplier<String> words) {
-        String text = words.get();
+    private synchronized void show(Supplier<String> status) {
+        String text = status.get();
         if (rewrites) {
             erase();
             // A clipped line leaves its last character in the last column, hence the trailing space.
-            SafeWriter.printTrusted(out, CUT + SafeWriter.escape(text) + " " + WRAP);
+            SafeWriter.printTrusted(out, NO_WRAP + SafeWriter.escape(text) + " " + WRAP);
             shown = true;
         } else {
             out.println(text);
@@ -81,7 +81,7 @@ public final class ProgressLine implements AutoCloseable {
         out.flush();
     }
 
-    private String words(RunProgress run, Duration limit) {
+    private String status(RunProgress run, Duration limit) {
         Phase phase = run.phase();
         long seconds = run.inPhase().toSeconds();
         String faults = String.join(", ", run.faults());

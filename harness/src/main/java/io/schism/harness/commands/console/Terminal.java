@@ -14,9 +14,9 @@ public enum Terminal {
     }
 
     /** Returns whether the stream is a terminal and {@code NO_COLOR} (no-color.org) is unset or empty. */
-    public boolean hasColours() {
-        String refused = System.getenv("NO_COLOR");
-        return (refused == null || refused.isEmpty()) && rewrites();
+    public boolean supportsColor() {
+        String noColor = System.getenv("NO_COLOR");
+        return (noColor == null || noColor.isEmpty()) && rewrites();
     }
 
     /**

@@ -29,7 +29,7 @@ public final class Wrapping {
     private static void wrap(String text, int width, List<String> lines) {
         String indent = " ".repeat(indent(text));
         StringBuilder line = new StringBuilder();
-        int taken = 0;
+        int usedColumns = 0;
         int breakable = -1;
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
@@ -37,13 +37,13 @@ public final class Wrapping {
                 breakable = line.length();
             }
             line.append(next);
-            taken += columns(next);
-            if (taken > width && breakable > 0 && next != ' ') {
+            usedColumns += columns(next);
+            if (usedColumns > width && breakable > 0 && next != ' ') {
                 String rest = line.substring(breakable).stripLeading();
                 lines.add(line.substring(0, breakable).stripTrailing());
                 line.setLength(0);
                 line.append(indent).append(rest);
-                taken = columns(line);
+                usedColumns = columns(line);
                 breakable = -1;
             }
         }

@@ -1,6 +1,6 @@
 package io.schism.harness.commands.simulate;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.LeaderPauses;
 import io.schism.harness.simulation.Outages;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulated failover times and pause tolerance.
  *
- * @param riddenOut the longest leader pause that causes no election, even in an idle cluster
+ * @param toleratedPause the longest leader pause that causes no election, even in an idle cluster
  * @param pause the value of {@code --pause}, if any
  * @param elections the fraction of such pauses that cause an election
  */
 record ElectionForecast(
         int trials,
         Outages outages,
-        Duration riddenOut,
+        Duration toleratedPause,
         @Nullable Duration pause,
         double elections) {
     private static final int PAUSES = 1000;
@@ -32,7 +32,7 @@ record ElectionForecast(
         return new ElectionForecast(
                 trials,
                 Outages.simulate(model, trials, seed),
-                LeaderPauses.riddenOut(idle, PAUSES, seed),
+                LeaderPauses.longestToleratedPause(idle, PAUSES, seed),
                 pause,
                 pause == null ? 0 : LeaderPauses.elections(idle, pause, PAUSES, seed));
     }
@@ -40,12 +40,12 @@ record ElectionForecast(
     /** Formats the forecast for the console. */
     String text(String conditions, int nodes) {
         StringBuilder text = new StringBuilder(conditions).append("\n\n");
-        Times served = outages.served();
+        Times failovers = outages.served();
         if (outages.givenUp() > 0.5) {
             return text.append("These timeouts do not work. In ")
                     .append(percent(outages.givenUp()))
                     .append(" of ")
-                    .append(Amounts.count(trials, "trial"))
+                    .append(Formats.count(trials, "trial"))
                     .append(" the cluster did not recover. ")
                     .append(
                             nodes == 2
@@ -54,16 +54,16 @@ record ElectionForecast(
                     .toString();
         }
         text.append("Failover time after a leader failure: p50 ")
-                .append(SimulateCommand.time(served.median()))
+                .append(SimulateCommand.time(failovers.median()))
                 .append(", p90 ")
-                .append(SimulateCommand.time(served.percentile(90)))
+                .append(SimulateCommand.time(failovers.percentile(90)))
                 .append(", p99 ")
-                .append(SimulateCommand.time(served.percentile(99)))
+                .append(SimulateCommand.time(failovers.percentile(99)))
                 .append(".\n");
         text.append(
-                riddenOut.isZero()
+                toleratedPause.isZero()
                         ? "Even short leader pauses cause an election.\n"
-                        : "Leader pauses of up to " + SimulateCommand.time(riddenOut) + " cause no election.\n");
+                        : "Leader pauses of up to " + SimulateCommand.time(toleratedPause) + " cause no election.\n");
         if (pause != null) {
             text.append("A pause of ")
                     .append(SimulateCommand.time(pause))
@@ -87,7 +87,7 @@ record ElectionForecast(
         object.put("electionMs", millis(outages.elected()));
         object.put("severalCandidates", outages.severalRounds());
         object.put("neverRecovered", outages.givenUp());
-        object.put("toleratedPauseMs", riddenOut.toNanos() / 1e6);
+        object.put("toleratedPauseMs", toleratedPause.toNanos() / 1e6);
         if (pause != null) {
             object.put("pauseMs", pause.toNanos() / 1e6);
             object.put("pauseCostsElection", elections);
@@ -104,7 +104,7 @@ record ElectionForecast(
         return millis;
     }
 
-    private static String percent(double share) {
-        return String.format(Locale.ROOT, share > 0 && share < 0.01 ? "%.1f%%" : "%.0f%%", share * 100);
+    private static String percent(double fraction) {
+        return String.format(Locale.ROOT, fraction > 0 && fraction < 0.01 ? "%.1f%%" : "%.0f%%", fraction * 100);
     }
 }

@@ -8,9 +8,9 @@ import io.schism.results.cluster.Diagram;
 import io.schism.results.cluster.Diagram.Call;
 import io.schism.results.cluster.Diagram.Gap;
 import io.schism.results.cluster.Diagram.Part;
+import io.schism.results.cluster.Diagram.Partition;
 import io.schism.results.cluster.Diagram.Span;
-import io.schism.results.cluster.Diagram.Wall;
-import io.schism.results.figures.RecordedCall.Ending;
+import io.schism.results.metrics.RecordedCall.Ending;
 import io.schism.results.page.Page;
 import io.schism.results.store.Json;
 import java.time.Duration;
@@ -28,35 +28,37 @@ final class ElectionSteps {
     private final int nodes;
     private final Duration end;
     private final List<Line> lines = new ArrayList<>();
-    private final List<Done> faults = new ArrayList<>();
+    private final List<InjectedFault> faults = new ArrayList<>();
 
     /** A trace entry; {@code step} is null for the start or end of a fault. */
     private record Line(long nanos, String words, @Nullable Step step) {}
 
     /** An injected fault; {@code to} is when it was healed, or the end of the simulation. */
-    private record Done(ScriptedFault.Hit hit, long from, long to) {}
+    private record InjectedFault(ScriptedFault.ResolvedFault resolved, long from, long to) {}
 
     /** An action scheduled at a simulated time. */
-    private record Order(Duration at, Runnable what) {}
+    private record ScheduledAction(Duration at, Runnable action) {}
 
     private ElectionSteps(ClusterModel model, long seed, List<ScriptedFault> script, @Nullable Duration limit) {
         nodes = model.nodes();
-        Simulation simulation = new Simulation(model, seed, this::see);
+        Simulation simulation = new Simulation(model, seed, this::record);
         end = limit != null
                 ? limit
-                : lastOf(script).plus(model.electionTimeout().multipliedBy(5));
-        List<Order> orders = new ArrayList<>();
+                : endOfScript(script).plus(model.electionTimeout().multipliedBy(5));
+        List<ScheduledAction> schedule = new ArrayList<>();
         for (ScriptedFault fault : script) {
-            orders.add(new Order(fault.at(), () -> inject(fault, simulation, orders)));
+            schedule.add(new ScheduledAction(fault.at(), () -> inject(fault, simulation, schedule)));
         }
-        while (!orders.isEmpty()) {
-            Order next = orders.stream().min(Comparator.comparing(Order::at)).orElseThrow();
-            orders.remove(next);
+        while (!schedule.isEmpty()) {
+            ScheduledAction next = schedule.stream()
+                    .min(Comparator.comparing(ScheduledAction::at))
+                    .orElseThrow();
+            schedule.remove(next);
             if (next.at.compareTo(end) > 0) {
                 break;
             }
             simulation.run(next.at.minus(simulation.time()));
-            next.what.run();
+            next.action.run();
         }
         simulation.run(end.minus(simulation.time()));
     }
@@ -68,36 +70,36 @@ final class ElectionSteps {
         return new ElectionSteps(model, seed, script, limit);
     }
 
-    private static Duration lastOf(List<ScriptedFault> script) {
+    private static Duration endOfScript(List<ScriptedFault> script) {
         return script.stream()
-                .map(fault -> fault.hold() == null ? fault.at() : fault.at().plus(fault.hold()))
+                .map(fault -> fault.duration() == null ? fault.at() : fault.at().plus(fault.duration()))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }
 
-    private void inject(ScriptedFault fault, Simulation simulation, List<Order> orders) {
-        ScriptedFault.Hit hit = fault.aim(simulation, nodes);
+    private void inject(ScriptedFault fault, Simulation simulation, List<ScheduledAction> schedule) {
+        ScriptedFault.ResolvedFault resolved = fault.resolve(simulation, nodes);
         long now = simulation.time().toNanos();
-        lines.add(new Line(now, "FAULT: " + hit.words(), null));
-        hit.inject(simulation);
-        Duration healed = fault.hold() == null ? end : fault.at().plus(fault.hold());
-        faults.add(new Done(hit, now, Math.min(healed.toNanos(), end.toNanos())));
-        if (fault.hold() != null) {
-            orders.add(new Order(healed, () -> {
-                lines.add(new Line(healed.toNanos(), "HEALED: " + hit.words(), null));
-                hit.heal(simulation);
+        lines.add(new Line(now, "FAULT: " + resolved.describe(), null));
+        resolved.inject(simulation);
+        Duration healTime = fault.duration() == null ? end : fault.at().plus(fault.duration());
+        faults.add(new InjectedFault(resolved, now, Math.min(healTime.toNanos(), end.toNanos())));
+        if (fault.duration() != null) {
+            schedule.add(new ScheduledAction(healTime, () -> {
+                lines.add(new Line(healTime.toNanos(), "HEALED: " + resolved.describe(), null));
+                resolved.heal(simulation);
             }));
         }
     }
 
-    private void see(Step step) {
+    private void record(Step step) {
         lines.add(new Line(step.nanos(), step.text(), step));
     }
 
     String text(String conditions) {
         StringBuilder text = new StringBuilder(conditions).append("\n\n");
         for (Line line : lines) {
-            if (isTold(line)) {
+            if (isShown(line)) {
                 text.append(String.format(Locale.ROOT, "%9.4f s  %s%n", line.nanos / 1e9, line.words));
             }
         }
@@ -105,7 +107,7 @@ final class ElectionSteps {
     }
 
     /** Omits a fault's direct effects, which its own line describes, and writes, which are too numerous. */
-    private static boolean isTold(Line line) {
+    private static boolean isShown(Line line) {
         return line.step == null
                 || switch (line.step.kind()) {
                     case KILLED, STARTED, PAUSED, RESUMED, CUT, MENDED, WRITES -> false;
@@ -154,7 +156,7 @@ final class ElectionSteps {
     /** Renders the HTML page, with the cluster diagram that run reports use. */
     String page(String conditions) {
         List<Row> rows = lines.stream()
-                .filter(ElectionSteps::isTold)
+                .filter(ElectionSteps::isShown)
                 .map(line ->
                         new Row(String.format(Locale.ROOT, "%.4f s", line.nanos / 1e9), line.words, line.step == null))
                 .toList();
@@ -168,12 +170,17 @@ final class ElectionSteps {
     }
 
     private Diagram diagram() {
-        List<Diagram.Node> drawn = IntStream.range(0, nodes)
+        List<Diagram.Node> diagramNodes = IntStream.range(0, nodes)
                 .mapToObj(node -> new Diagram.Node(name(node), roles(node), gaps(node), List.of()))
                 .toList();
-        List<Wall> walls = faults.stream()
-                .filter(done -> !done.hit.links().isEmpty())
-                .map(done -> new Wall(done.from, done.to, done.hit.words(), done.hit.targets(), done.hit.links()))
+        List<Partition> partitions = faults.stream()
+                .filter(injected -> !injected.resolved.links().isEmpty())
+                .map(injected -> new Partition(
+                        injected.from,
+                        injected.to,
+                        injected.resolved.describe(),
+                        injected.resolved.targets(),
+                        injected.resolved.links()))
                 .toList();
         List<Call> writes = new ArrayList<>();
         for (Line line : lines) {
@@ -181,13 +188,14 @@ final class ElectionSteps {
                 writes.add(new Call(name(line.step.node()), line.nanos, line.nanos, Ending.OK, "write", Part.NONE));
             }
         }
-        return new Diagram(end.toNanos(), drawn, walls, writes, List.of());
+        return new Diagram(end.toNanos(), diagramNodes, partitions, writes, List.of());
     }
 
     private List<Gap> gaps(int node) {
         return faults.stream()
-                .filter(done -> done.hit.links().isEmpty() && done.hit.targets().contains(name(node)))
-                .map(done -> new Gap(done.from, done.to, done.hit.words()))
+                .filter(injected -> injected.resolved.links().isEmpty()
+                        && injected.resolved.targets().contains(name(node)))
+                .map(injected -> new Gap(injected.from, injected.to, injected.resolved.describe()))
                 .toList();
     }
 

@@ -21,26 +21,26 @@ import org.jspecify.annotations.Nullable;
  * A fault in a simulation, such as {@code 2s partition leader from others for 5s}.
  *
  * @param at the start time
- * @param who the target: {@code n1}, {@code n1,n2}, {@code leader} or {@code others}
+ * @param target the target: {@code n1}, {@code n1,n2}, {@code leader} or {@code others}
  * @param others the other side of a partition; empty for other faults
- * @param hold the duration, or null if the fault is never healed
+ * @param duration the duration, or null if the fault is never healed
  */
 record ScriptedFault(
         Duration at,
         Kind kind,
-        String who,
+        String target,
         String others,
-        @Nullable Duration hold) {
-    private static final Pattern WRITTEN =
+        @Nullable Duration duration) {
+    private static final Pattern SYNTAX =
             Pattern.compile("(\\S+) (?:(kill|pause) (\\S+)|partition (\\S+) (from|to) (\\S+))(?: for (\\S+))?");
 
     enum Kind {
         KILL,
         PAUSE,
         /** Drops messages in both directions. */
-        CUT,
+        PARTITION,
         /** Drops messages from the first side to the second only. */
-        CUT_ONE_WAY
+        ONE_WAY_PARTITION
     }
 
     /** Parses faults and sorts them by start time. */
@@ -52,26 +52,26 @@ record ScriptedFault(
     }
 
     private static ScriptedFault parse(String text, int nodes) {
-        Matcher written = WRITTEN.matcher(text.strip().replaceAll("\\s+", " "));
-        if (!written.matches()) {
+        Matcher matcher = SYNTAX.matcher(text.strip().replaceAll("\\s+", " "));
+        if (!matcher.matches()) {
             throw new UsageException(
                     "--fault (" + text + ") must look like '2s kill leader for 3s', '2s pause n2 for 400ms'"
                             + " or '2s partition n1 from n2,n3 for 5s'");
         }
-        String verb = written.group(2);
+        String verb = matcher.group(2);
         ScriptedFault fault = new ScriptedFault(
-                time(text, written.group(1)),
+                time(text, matcher.group(1)),
                 verb != null
                         ? Kind.valueOf(verb.toUpperCase(Locale.ROOT))
-                        : written.group(5).equals("to") ? Kind.CUT_ONE_WAY : Kind.CUT,
-                verb != null ? written.group(3) : written.group(4),
-                verb != null ? "" : written.group(6),
-                written.group(7) == null ? null : time(text, written.group(7)));
-        if (fault.who.equals("others") && (verb != null || fault.others.equals("others"))) {
+                        : matcher.group(5).equals("to") ? Kind.ONE_WAY_PARTITION : Kind.PARTITION,
+                verb != null ? matcher.group(3) : matcher.group(4),
+                verb != null ? "" : matcher.group(6),
+                matcher.group(7) == null ? null : time(text, matcher.group(7)));
+        if (fault.target.equals("others") && (verb != null || fault.others.equals("others"))) {
             throw new UsageException(
                     "--fault (" + text + "): 'others' is only valid opposite named nodes in a partition");
         }
-        for (String side : List.of(fault.who, fault.others)) {
+        for (String side : List.of(fault.target, fault.others)) {
             for (String name : side.isEmpty() || side.equals("leader") || side.equals("others")
                     ? new String[0]
                     : side.split(",")) {
@@ -92,12 +92,12 @@ record ScriptedFault(
     }
 
     /** Resolves the targets against the current roles. */
-    Hit aim(Simulation simulation, int nodes) {
-        List<Integer> first = who.equals("others") ? List.of() : nodes(who, simulation);
+    ResolvedFault resolve(Simulation simulation, int nodes) {
+        List<Integer> first = target.equals("others") ? List.of() : nodes(target, simulation);
         List<Integer> second = others.equals("others") || others.isEmpty() ? List.of() : nodes(others, simulation);
-        return new Hit(
+        return new ResolvedFault(
                 this,
-                who.equals("others") ? without(second, nodes) : first,
+                target.equals("others") ? without(second, nodes) : first,
                 others.equals("others") ? without(first, nodes) : second);
     }
 
@@ -118,21 +118,21 @@ record ScriptedFault(
     }
 
     /** A fault with its targets resolved to nodes. */
-    record Hit(ScriptedFault fault, List<Integer> who, List<Integer> others) {
+    record ResolvedFault(ScriptedFault fault, List<Integer> target, List<Integer> others) {
         void inject(Simulation simulation) {
             each(simulation::kill, simulation::pause, simulation::cut);
         }
 
         void heal(Simulation simulation) {
-            each(simulation::start, simulation::resume, simulation::mend);
+            each(simulation::start, simulation::resume, simulation::heal);
         }
 
         private void each(IntConsumer kill, IntConsumer pause, LinkChange cut) {
-            for (int node : who) {
+            for (int node : target) {
                 switch (fault.kind) {
                     case KILL -> kill.accept(node);
                     case PAUSE -> pause.accept(node);
-                    case CUT, CUT_ONE_WAY -> links(node, cut);
+                    case PARTITION, ONE_WAY_PARTITION -> links(node, cut);
                 }
             }
         }
@@ -141,7 +141,7 @@ record ScriptedFault(
             for (int other : others) {
                 if (node != other) {
                     cut.accept(node, other);
-                    if (fault.kind == Kind.CUT) {
+                    if (fault.kind == Kind.PARTITION) {
                         cut.accept(other, node);
                     }
                 }
@@ -149,20 +149,20 @@ record ScriptedFault(
         }
 
         /** Describes the fault, such as {@code n1 killed}. */
-        String words() {
-            if (who.isEmpty() || (!fault.others.isEmpty() && others.isEmpty())) {
+        String describe() {
+            if (target.isEmpty() || (!fault.others.isEmpty() && others.isEmpty())) {
                 return "skipped, because there is no leader";
             }
             return switch (fault.kind) {
-                case KILL -> names(who) + " killed";
-                case PAUSE -> names(who) + " paused";
-                case CUT -> names(who) + " partitioned from " + names(others);
-                case CUT_ONE_WAY -> "messages from " + names(who) + " to " + names(others) + " dropped";
+                case KILL -> names(target) + " killed";
+                case PAUSE -> names(target) + " paused";
+                case PARTITION -> names(target) + " partitioned from " + names(others);
+                case ONE_WAY_PARTITION -> "messages from " + names(target) + " to " + names(others) + " dropped";
             };
         }
 
         List<String> targets() {
-            return who.stream().map(node -> "n" + (node + 1)).toList();
+            return target.stream().map(node -> "n" + (node + 1)).toList();
         }
 
         /** Returns the directed links that the fault cuts. */

@@ -1,6 +1,6 @@
 package io.schism.harness.commands.simulate;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         })
 public final class SimulateCommand extends Subcommand {
     /** The Raft implementation to simulate. */
-    enum Elections {
+    enum Implementation {
         ETCD,
         RATIS,
         PAPER
@@ -46,7 +46,7 @@ public final class SimulateCommand extends Subcommand {
             names = "--system",
             paramLabel = "NAME",
             description = "etcd (default), ratis, or paper (Raft as described in its paper).")
-    private Elections system = Elections.ETCD;
+    private Implementation system = Implementation.ETCD;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Cluster size (default: 3).")
     private int nodes = 3;
@@ -122,22 +122,22 @@ public final class SimulateCommand extends Subcommand {
     public Integer call() throws IOException {
         PrintWriter out = out();
         ClusterModel model = model();
-        boolean watched = steps || !faults.isEmpty() || page != null;
-        if (watched && pause != null) {
+        boolean tracing = steps || !faults.isEmpty() || page != null;
+        if (tracing && pause != null) {
             throw new UsageException(
                     "--pause cannot be used with --steps, --fault or --page; use --fault '2s pause leader for "
                             + pause.toMillis() + "ms'");
         }
-        if (!watched && timeLimit != null) {
+        if (!tracing && timeLimit != null) {
             throw new UsageException(
                     "--time-limit needs --steps or --fault; use --trials to set the number of failovers");
         }
-        if (watched) {
-            ElectionSteps shown = ElectionSteps.of(model, seed, ScriptedFault.parse(faults, nodes), timeLimit);
+        if (tracing) {
+            ElectionSteps trace = ElectionSteps.of(model, seed, ScriptedFault.parse(faults, nodes), timeLimit);
             if (page != null) {
-                Files.writeString(writable(page), shown.page(conditions()));
+                Files.writeString(writable(page), trace.page(conditions()));
             }
-            out.print(json ? shown.json(conditions()) : shown.text(conditions()));
+            out.print(json ? trace.json(conditions()) : trace.text(conditions()));
         } else {
             if (trials < 1) {
                 throw new UsageException("--trials (" + trials + ") must be at least 1");
@@ -150,24 +150,24 @@ public final class SimulateCommand extends Subcommand {
     }
 
     private ClusterModel model() {
-        if (system == Elections.PAPER && heartbeat != null) {
+        if (system == Implementation.PAPER && heartbeat != null) {
             throw new UsageException(
                     "--heartbeat cannot be used with --system paper: the interval is always half of --election-timeout");
         }
-        double mostlyMore = jitter.toNanos() / 2.0;
-        Delay oneWay = Delay.atLeast(roundTrip.dividedBy(2), Duration.ofNanos((long) mostlyMore));
+        double oneWayJitter = jitter.toNanos() / 2.0;
+        Delay oneWay = Delay.atLeast(roundTrip.dividedBy(2), Duration.ofNanos((long) oneWayJitter));
         try {
-            return unadorned()
-                    .withPreVote(!noPreVote && system != Elections.PAPER)
-                    .withNetwork(Network.alike(oneWay))
-                    .withLoss(share(loss))
+            return baseModel()
+                    .withPreVote(!noPreVote && system != Implementation.PAPER)
+                    .withNetwork(Network.uniform(oneWay))
+                    .withLoss(parsePercent(loss))
                     .withDisk(Delay.atLeast(Duration.ZERO, diskDelay));
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
-    private ClusterModel unadorned() {
+    private ClusterModel baseModel() {
         return switch (system) {
             case ETCD -> ClusterModel.etcd(nodes, heartbeat(), electionTimeout);
             case RATIS -> ClusterModel.ratis(nodes, heartbeat(), electionTimeout);
@@ -180,7 +180,7 @@ public final class SimulateCommand extends Subcommand {
     }
 
     /** Parses a percentage, such as {@code 0.1%}, into a fraction. */
-    public static double share(String percent) {
+    public static double parsePercent(String percent) {
         try {
             return Double.parseDouble(percent.replaceFirst("%$", "")) / 100;
         } catch (NumberFormatException e) {
@@ -199,7 +199,7 @@ public final class SimulateCommand extends Subcommand {
 
     /** Describes the simulated conditions for the first line of the output. */
     private String conditions() {
-        String waits = system == Elections.PAPER
+        String timeouts = system == Implementation.PAPER
                 ? "election timeout " + time(electionTimeout) + " to " + time(electionTimeout.multipliedBy(2))
                 : "heartbeat " + time(heartbeat()) + ", election timeout " + time(electionTimeout)
                         + (noPreVote ? ", no pre-vote" : "");
@@ -209,13 +209,13 @@ public final class SimulateCommand extends Subcommand {
                     case RATIS -> "Apache Ratis";
                     case PAPER -> "Raft as in its paper";
                 };
-        return "Simulated, not measured: " + name + ", " + nodes + " nodes, " + waits + ", round trip "
+        return "Simulated, not measured: " + name + ", " + nodes + " nodes, " + timeouts + ", round trip "
                 + time(roundTrip) + (jitter.isZero() ? "" : " and " + time(jitter) + " of jitter")
-                + (share(loss) == 0 ? "" : ", " + loss.replaceFirst("%$", "") + "% loss") + ", disk write "
+                + (parsePercent(loss) == 0 ? "" : ", " + loss.replaceFirst("%$", "") + "% loss") + ", disk write "
                 + time(diskDelay) + ", seed " + seed + ".";
     }
 
     static String time(Duration time) {
-        return time.isZero() ? "0 ms" : Amounts.duration(time.toNanos()).replaceFirst("\\.0+(?= )", "");
+        return time.isZero() ? "0 ms" : Formats.duration(time.toNanos()).replaceFirst("\\.0+(?= )", "");
     }
 }

@@ -1,11 +1,11 @@
 package io.schism.harness.commands.tune;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.timeouts.ClusterLogs;
-import io.schism.harness.timeouts.ClusterLogs.Cause;
-import io.schism.harness.timeouts.ClusterLogs.Election;
-import io.schism.harness.timeouts.Timeouts;
+import io.schism.harness.tuning.ClusterLogs;
+import io.schism.harness.tuning.ClusterLogs.Cause;
+import io.schism.harness.tuning.ClusterLogs.Election;
+import io.schism.harness.tuning.Timeouts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -40,19 +40,19 @@ record LogSummary(ClusterLogs logs) {
         LogSummary summary = new LogSummary(logs);
         if (!logs.unparsed().isEmpty()) {
             out.println(
-                    "warning: could not parse " + Amounts.count(logs.unparsed().size(), "line")
+                    "warning: could not parse " + Formats.count(logs.unparsed().size(), "line")
                             + " about a pause or an election: " + abbreviated(logs.unparsed()));
             out.flush();
         }
         if (logs.pauses().isEmpty() && summary.objection().isEmpty()) {
             throw new UsageException("--from-logs (" + path + "): no pause found in "
-                    + Amounts.count(logs.files(), "file") + "; set --pause instead. " + SHORT_PAUSES);
+                    + Formats.count(logs.files(), "file") + "; set --pause instead. " + SHORT_PAUSES);
         }
         out.println("longest logged pauses: "
                 + (logs.pauses().isEmpty()
                         ? "none"
                         : abbreviated(
-                                logs.pauses().stream().map(Timeouts::words).toList()))
+                                logs.pauses().stream().map(Timeouts::format).toList()))
                 + ". " + SHORT_PAUSES);
         out.println("logged elections: " + logs.elections().size()
                 + (logs.elections().isEmpty()
@@ -85,7 +85,7 @@ record LogSummary(ClusterLogs logs) {
             return Optional.empty();
         }
         return Optional.of("No setting can be approved: the logs contain "
-                + Amounts.count(unexplained.size(), "election") + " that no logged pause explains: "
+                + Formats.count(unexplained.size(), "election") + " that no logged pause explains: "
                 + abbreviated(unexplained.stream()
                         .map(each -> "term " + each.term() + " (" + each.source() + ")")
                         .toList())

@@ -5,13 +5,13 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.simulation.Outages.Way;
-import io.schism.harness.timeouts.Check;
-import io.schism.harness.timeouts.Check.Judgement;
-import io.schism.harness.timeouts.Conditions;
-import io.schism.harness.timeouts.Forecast;
-import io.schism.harness.timeouts.LostLeaders;
-import io.schism.harness.timeouts.Measurement;
-import io.schism.harness.timeouts.Timeouts;
+import io.schism.harness.tuning.Check;
+import io.schism.harness.tuning.Check.Result;
+import io.schism.harness.tuning.Conditions;
+import io.schism.harness.tuning.FailoverTrials;
+import io.schism.harness.tuning.Forecast;
+import io.schism.harness.tuning.Measurement;
+import io.schism.harness.tuning.Timeouts;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -28,32 +28,32 @@ import org.jspecify.annotations.Nullable;
  *
  * @param machine a note about the test machine, or empty
  */
-record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, String machine) {
-    private static final int MOST = 60;
+record TuneCheck(Check check, Way way, Duration budget, long seed, Path directory, String machine) {
+    private static final int MAX_FAILOVERS = 60;
 
     /** The measurement and the forecast of one setting. */
-    record Seen(String software, Measurement measured, Forecast simulated) {}
+    record Observation(String software, Measurement measured, Forecast simulated) {}
 
     /** Runs the check and returns the exit code. */
     int run(PrintWriter progress, PrintWriter out, boolean json) {
-        List<String> wrong = check.wrongByItself();
-        if (!wrong.isEmpty()) {
-            return tell(new Judgement(Verdict.INVALID, wrong), null, out, json);
+        List<String> problems = check.staticProblems();
+        if (!problems.isEmpty()) {
+            return report(new Result(Verdict.INVALID, problems), null, out, json);
         }
         String software = software(check.conditions(), check.timeouts());
         progress.println("measuring failovers of " + software + " on "
-                + check.conditions().place() + " for up to " + Timeouts.words(budget) + "; " + folder);
+                + check.conditions().location() + " for up to " + Timeouts.format(budget) + "; " + directory);
         progress.flush();
         Forecast forecast = Forecast.of(
                 check.conditions(), check.timeouts(), way, check.conditions().sync(), seed);
         Measurement measured;
-        Thread measuring = Thread.currentThread();
-        try (Interrupts interrupts = Interrupts.handledBy(measuring::interrupt);
-                LostLeaders cluster =
-                        new LostLeaders(check.conditions(), check.timeouts(), folder.resolve("check"), seed)) {
-            measured = cluster.measure(way, check.pause(), MOST, budget, lost -> {});
+        Thread measuringThread = Thread.currentThread();
+        try (Interrupts interrupts = Interrupts.handledBy(measuringThread::interrupt);
+                FailoverTrials cluster =
+                        new FailoverTrials(check.conditions(), check.timeouts(), directory.resolve("check"), seed)) {
+            measured = cluster.measure(way, check.pause(), MAX_FAILOVERS, budget, lost -> {});
         }
-        return tell(check.judge(measured, forecast), new Seen(software, measured, forecast), out, json);
+        return report(check.evaluate(measured, forecast), new Observation(software, measured, forecast), out, json);
     }
 
     /** Returns the system's name and version, or throws a usage error if it rejects the setting. */
@@ -65,46 +65,48 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
         }
     }
 
-    private int tell(Judgement judgement, @Nullable Seen seen, PrintWriter out, boolean json) {
+    private int report(Result result, @Nullable Observation observation, PrintWriter out, boolean json) {
         if (json) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
-            object.put("verdict", judgement.verdict().word());
-            object.put("findings", judgement.findings());
+            object.put("verdict", result.verdict().id());
+            object.put("findings", result.findings());
             object.put("heartbeatMs", check.timeouts().heartbeat().toMillis());
             object.put("electionTimeoutMs", check.timeouts().election().toMillis());
-            object.put("software", seen == null ? null : seen.software);
-            object.put("measured", seen == null ? null : TuneJson.of(seen.measured));
-            object.put("simulated", seen == null ? null : TuneJson.of(seen.simulated));
+            object.put("software", observation == null ? null : observation.software);
+            object.put("measured", observation == null ? null : TuneJson.of(observation.measured));
+            object.put("simulated", observation == null ? null : TuneJson.of(observation.simulated));
             out.println(Json.line(object));
         } else {
-            out.print("\n" + text(judgement, seen));
+            out.print("\n" + text(result, observation));
         }
         out.flush();
-        return ExitCode.of(judgement.verdict()).number();
+        return ExitCode.of(result.verdict()).number();
     }
 
     /** Formats the verdict, its reasons and the measurement. */
-    String text(Judgement judgement, @Nullable Seen seen) {
+    String text(Result result, @Nullable Observation observation) {
         List<String> lines = new ArrayList<>();
-        boolean demands = !check.pause().isZero() || check.longestOutage().isPresent();
-        lines.add(judgement.verdict().word().toUpperCase(Locale.ROOT) + "  "
-                + (judgement.findings().isEmpty()
+        boolean hasRequirements = !check.pause().isZero() || check.maxOutage().isPresent();
+        lines.add(result.verdict().id().toUpperCase(Locale.ROOT) + "  "
+                + (result.findings().isEmpty()
                         ? check.timeouts()
-                                + (demands
+                                + (hasRequirements
                                         ? " meets the requirements."
                                         : " works: the cluster recovered from every leader failure.")
-                        : String.join("\n         ", judgement.findings())));
-        if (seen != null && !seen.measured.isEmpty()) {
-            lines.add(TuneAnswer.sentence(seen.measured, seen.software));
-            if (seen.measured.pausesWithElection() == 0
-                    && seen.simulated.riddenOut().compareTo(check.pause()) >= 0) { // otherwise already a finding
-                TuneAnswer.pauses(seen.measured, check.pause(), seen.simulated).ifPresent(lines::add);
+                        : String.join("\n         ", result.findings())));
+        if (observation != null && !observation.measured.isEmpty()) {
+            lines.add(TuneReport.summarize(observation.measured, observation.software));
+            if (observation.measured.pausesWithElection() == 0
+                    && observation.simulated.toleratedPause().compareTo(check.pause())
+                            >= 0) { // otherwise already a finding
+                TuneReport.pauses(observation.measured, check.pause(), observation.simulated)
+                        .ifPresent(lines::add);
             }
-            if (!seen.measured.broke()) {
-                lines.add(TuneAnswer.judged(List.of(seen.measured)));
+            if (!observation.measured.violatesConsistency()) {
+                lines.add(TuneReport.describeConsistency(List.of(observation.measured)));
             }
         }
-        if (seen != null && !machine.isEmpty()) {
+        if (observation != null && !machine.isEmpty()) {
             lines.add(machine);
         }
         return String.join("\n", lines) + "\n";

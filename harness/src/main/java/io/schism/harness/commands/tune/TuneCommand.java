@@ -1,6 +1,6 @@
 package io.schism.harness.commands.tune;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
@@ -9,14 +9,14 @@ import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.simulate.SimulateCommand;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.simulation.Outages.Way;
-import io.schism.harness.timeouts.Check;
-import io.schism.harness.timeouts.Comparison;
-import io.schism.harness.timeouts.Conditions;
-import io.schism.harness.timeouts.Grid;
-import io.schism.harness.timeouts.Recommendation;
-import io.schism.harness.timeouts.SessionCheck;
-import io.schism.harness.timeouts.Timeouts;
-import io.schism.harness.timeouts.Tuning;
+import io.schism.harness.tuning.Check;
+import io.schism.harness.tuning.Comparison;
+import io.schism.harness.tuning.Conditions;
+import io.schism.harness.tuning.Grid;
+import io.schism.harness.tuning.Recommendation;
+import io.schism.harness.tuning.SessionCheck;
+import io.schism.harness.tuning.Timeouts;
+import io.schism.harness.tuning.Tuning;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.Json;
 import java.io.IOException;
@@ -60,13 +60,13 @@ public final class TuneCommand extends Subcommand {
     /** The result file. A search writes it last, so it marks the search as finished. */
     static final String RESULT = "tune.json";
 
-    private static final DateTimeFormatter FOLDER = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
+    private static final DateTimeFormatter DIRECTORY_NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
 
-    private static final Duration USUAL_PAUSE = Duration.ofMillis(500);
+    private static final Duration DEFAULT_PAUSE = Duration.ofMillis(500);
     /** The default of {@code raft.server.close.threshold}. */
     private static final Duration RATIS_CLOSE_THRESHOLD = Duration.ofSeconds(60);
     /** etcd's default timeouts. */
-    private static final Timeouts USUAL = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
+    private static final Timeouts ETCD_DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     @Option(
             names = "--system",
@@ -78,7 +78,7 @@ public final class TuneCommand extends Subcommand {
             names = "--binary",
             paramLabel = "PATH",
             description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
-    private @Nullable String program;
+    private @Nullable String binary;
 
     @Option(
             names = "--env",
@@ -159,13 +159,13 @@ public final class TuneCommand extends Subcommand {
             paramLabel = "NAME=LIST",
             description = "For a system from --plugin: measure each of these values of a setting, such as "
                     + "election-ms=500,1000,2000.")
-    private @Nullable String tried;
+    private @Nullable String candidates;
 
     @Option(
             names = "--max-outage",
             paramLabel = "TIME",
             description = "With --check or a plugin: the highest acceptable p90 failover time.")
-    private @Nullable Duration longestOutage;
+    private @Nullable Duration maxOutage;
 
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for measurements (default: 10m).")
     private Duration budget = Duration.ofMinutes(10);
@@ -194,69 +194,74 @@ public final class TuneCommand extends Subcommand {
             throw new UsageException("--pause and --from-logs are mutually exclusive; omit one");
         }
         Conditions conditions = conditions();
-        Path folder = runs.resolve("tune")
-                .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(FOLDER));
+        Path directory = runs.resolve("tune")
+                .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(DIRECTORY_NAME));
         Optional<LogSummary> log = Optional.ofNullable(logs).map(path -> LogSummary.read(path, json ? err : out));
         Optional<String> objection = log.flatMap(LogSummary::objection);
-        Duration ridden = log.isPresent() ? log.get().pause() : pause;
-        Way chosenWay = way == null ? conditions.usualWay() : way;
-        Duration demanded = ridden == null ? Duration.ZERO : ridden;
-        if (conditions.own()) {
+        Duration requiredPause = log.isPresent() ? log.get().pause() : pause;
+        Way leaderFault = way == null ? conditions.defaultLeaderFault() : way;
+        Duration pauseOrZero = requiredPause == null ? Duration.ZERO : requiredPause;
+        if (conditions.isPlugin()) {
             if (check != null) {
                 throw new UsageException("--check supports only etcd and ratis; use --set or --try for " + system);
             }
             if (objection.isPresent()) {
-                return refuse(Verdict.UNKNOWN, objection.get(), out);
+                return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
             }
             return new TuneComparison(
-                            new Comparison(chosenWay, demanded, Optional.ofNullable(longestOutage), seed),
-                            TuneComparison.settings(conditions, tried),
+                            new Comparison(leaderFault, pauseOrZero, Optional.ofNullable(maxOutage), seed),
+                            TuneComparison.settings(conditions, candidates),
                             budget,
-                            folder,
-                            aboutMachines(conditions))
+                            directory,
+                            machineNote(conditions))
                     .run(json ? err : out, out, json);
         }
-        if (tried != null) {
+        if (candidates != null) {
             throw new UsageException(
                     "--try needs a system from --plugin; for " + system + ", omit it to search, or use --check");
         }
         if (check == null) {
-            if (longestOutage != null) {
+            if (maxOutage != null) {
                 throw new UsageException("--max-outage needs --check; a search always minimizes the failover time");
             }
-            Duration harmless = ridden == null ? USUAL_PAUSE : ridden;
-            Optional<String> intolerable = intolerable(conditions, harmless, chosenWay, log);
+            Duration pauseToTolerate = requiredPause == null ? DEFAULT_PAUSE : requiredPause;
+            Optional<String> intolerable = intolerable(conditions, pauseToTolerate, leaderFault, log);
             if (intolerable.isPresent()) {
-                return refuse(Verdict.INVALID, intolerable.get(), out);
+                return reportWithoutMeasuring(Verdict.INVALID, intolerable.get(), out);
             }
             if (objection.isPresent()) {
-                return refuse(Verdict.UNKNOWN, objection.get(), out);
+                return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
             }
             TunePlan plan = new TunePlan(
-                    conditions, conditions.software(conditions.usual()), harmless, chosenWay, budget, seed);
-            return tune(plan, folder, json ? err : out, out);
+                    conditions,
+                    conditions.software(conditions.defaultTimeouts()),
+                    pauseToTolerate,
+                    leaderFault,
+                    budget,
+                    seed);
+            return tune(plan, directory, json ? err : out, out);
         }
-        Asked argument = asked(check);
+        CheckArgument argument = parseCheck(check);
         if (argument.session().isPresent()) {
-            if (longestOutage != null) {
+            if (maxOutage != null) {
                 throw new UsageException("--max-outage cannot be used with session-timeout; run two separate checks");
             }
             SessionCheck leases =
-                    session(conditions, argument.timeouts(), argument.session().get(), demanded);
-            if (objection.isPresent() && leases.wrongByItself().isEmpty()) {
-                return refuse(Verdict.UNKNOWN, objection.get(), out);
+                    session(conditions, argument.timeouts(), argument.session().get(), pauseOrZero);
+            if (objection.isPresent() && leases.staticProblems().isEmpty()) {
+                return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
             }
-            return new TuneSessionCheck(leases, chosenWay, budget, seed, folder, aboutMachines(conditions))
+            return new TuneSessionCheck(leases, leaderFault, budget, seed, directory, machineNote(conditions))
                     .run(json ? err : out, out, json);
         }
-        Check outages = new Check(conditions, argument.timeouts(), demanded, Optional.ofNullable(longestOutage));
-        if (objection.isPresent() && outages.wrongByItself().isEmpty()) {
+        Check outages = new Check(conditions, argument.timeouts(), pauseOrZero, Optional.ofNullable(maxOutage));
+        if (objection.isPresent() && outages.staticProblems().isEmpty()) {
             // A measurement could not approve the setting, but the simulation can still reject it.
-            return outages.simulatedPauseProblem(chosenWay, seed)
-                    .map(problem -> refuse(Verdict.INVALID, problem, out))
-                    .orElseGet(() -> refuse(Verdict.UNKNOWN, objection.get(), out));
+            return outages.simulatedPauseProblem(leaderFault, seed)
+                    .map(problem -> reportWithoutMeasuring(Verdict.INVALID, problem, out))
+                    .orElseGet(() -> reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out));
         }
-        return new TuneCheck(outages, chosenWay, budget, seed, folder, aboutMachines(conditions))
+        return new TuneCheck(outages, leaderFault, budget, seed, directory, machineNote(conditions))
                 .run(json ? err : out, out, json);
     }
 
@@ -264,10 +269,10 @@ public final class TuneCommand extends Subcommand {
         if (!List.of("local", "ssh").contains(environment)) {
             throw new UsageException("--env (" + environment + ") must be local or ssh");
         }
-        for (String imposed : List.of("--rtt", "--jitter", "--loss", "--disk-delay")) {
-            if (environment.equals("ssh") && spec.commandLine().getParseResult().hasMatchedOption(imposed)) {
+        for (String option : List.of("--rtt", "--jitter", "--loss", "--disk-delay")) {
+            if (environment.equals("ssh") && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageException(
-                        imposed + " has no effect with --env ssh (the hosts' real latencies are used); omit it");
+                        option + " has no effect with --env ssh (the hosts' real latencies are used); omit it");
             }
         }
         try {
@@ -278,10 +283,10 @@ public final class TuneCommand extends Subcommand {
                     count,
                     roundTrip,
                     jitter,
-                    SimulateCommand.share(loss),
+                    SimulateCommand.parsePercent(loss),
                     diskDelay,
                     settings,
-                    Optional.ofNullable(program),
+                    Optional.ofNullable(binary),
                     Optional.empty());
             if (!settings.isEmpty()) {
                 var unused = requested.create(Map.of()); // rejects unknown settings
@@ -292,51 +297,52 @@ public final class TuneCommand extends Subcommand {
         }
     }
 
-    private static SessionCheck session(Conditions conditions, Timeouts timeouts, Duration session, Duration ridden) {
+    private static SessionCheck session(
+            Conditions conditions, Timeouts timeouts, Duration session, Duration requiredPause) {
         try {
-            return new SessionCheck(conditions, timeouts, session, ridden);
+            return new SessionCheck(conditions, timeouts, session, requiredPause);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
-    private int tune(TunePlan plan, Path fresh, PrintWriter progress, PrintWriter out) throws IOException {
+    private int tune(TunePlan plan, Path newDirectory, PrintWriter progress, PrintWriter out) throws IOException {
         Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
         interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
-        Path folder = interrupted.orElse(fresh);
-        String machine = aboutMachines(plan.conditions());
-        plan.keep(folder);
-        Tuning tuning = new Tuning(plan.conditions(), plan.pause(), plan.way(), budget, folder, seed, line -> {
+        Path directory = interrupted.orElse(newDirectory);
+        String machine = machineNote(plan.conditions());
+        plan.save(directory);
+        Tuning tuning = new Tuning(plan.conditions(), plan.pause(), plan.way(), budget, directory, seed, line -> {
             progress.println(line);
             progress.flush();
         });
-        Recommendation found;
+        Recommendation recommendation;
         try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-            found = tuning.run();
+            recommendation = tuning.run();
         }
-        TuneAnswer answer = new TuneAnswer(found, plan.way(), plan.software(), machine);
-        Path page = folder.resolve("tune.html");
-        Files.writeString(page, answer.page());
-        Files.writeString(folder.resolve(RESULT), answer.json());
-        out.print(json ? answer.json() : "\n" + answer.text() + "\npage    " + page + "\n");
+        TuneReport report = new TuneReport(recommendation, plan.way(), plan.software(), machine);
+        Path page = directory.resolve("tune.html");
+        Files.writeString(page, report.page());
+        Files.writeString(directory.resolve(RESULT), report.json());
+        out.print(json ? report.json() : "\n" + report.text() + "\npage    " + page + "\n");
         out.flush();
-        return ExitCode.of(found.verdict()).number();
+        return ExitCode.of(recommendation.verdict()).number();
     }
 
-    private static String aboutMachines(Conditions conditions) {
+    private static String machineNote(Conditions conditions) {
         return conditions.machines().isEmpty()
-                ? busy()
+                ? loadWarning()
                 : String.format(
                         Locale.ROOT,
                         "Measured on %s before the nodes started: mean round trip %.2f ms (slowest pair), fsync"
                                 + " %.2f ms (slowest disk). No latency was added.",
-                        conditions.place(),
+                        conditions.location(),
                         TuneJson.millis(conditions.roundTrip().plus(conditions.jitter())),
                         TuneJson.millis(conditions.sync()));
     }
 
     /** Returns a warning if the load average may distort the measurement, otherwise an empty string. */
-    private static String busy() {
+    private static String loadWarning() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         int processors = Runtime.getRuntime().availableProcessors();
         return load < processors
@@ -346,30 +352,31 @@ public final class TuneCommand extends Subcommand {
                         "This machine was already busy (load %.0f on %s), so failovers may take longer and"
                                 + " shorter pauses may cause elections.",
                         load,
-                        Amounts.count(processors, "processor"));
+                        Formats.count(processors, "processor"));
     }
 
     /** Returns why a search is pointless; empty if some setting may tolerate the pause. */
-    private Optional<String> intolerable(Conditions conditions, Duration harmless, Way how, Optional<LogSummary> log) {
-        return Grid.exceededPauseLimit(conditions, harmless, how, seed)
-                .map(limit -> "No setting in the search range tolerates a pause of " + Timeouts.words(harmless)
-                        + "; the limit is " + Timeouts.words(limit) + " (simulated)."
-                        + (conditions.system().equals("ratis") && harmless.compareTo(RATIS_CLOSE_THRESHOLD) > 0
+    private Optional<String> intolerable(
+            Conditions conditions, Duration pauseToTolerate, Way leaderFault, Optional<LogSummary> log) {
+        return Grid.exceededPauseLimit(conditions, pauseToTolerate, leaderFault, seed)
+                .map(limit -> "No setting in the search range tolerates a pause of " + Timeouts.format(pauseToTolerate)
+                        + "; the limit is " + Timeouts.format(limit) + " (simulated)."
+                        + (conditions.system().equals("ratis") && pauseToTolerate.compareTo(RATIS_CLOSE_THRESHOLD) > 0
                                 ? " By default, Apache Ratis also shuts down after a pause of more than 60 s."
                                 : "")
                         + log.flatMap(summary -> summary.longestPauseWithin(limit))
                                 .map(next -> " Accept an election for such a pause, and tune for the longest logged one"
-                                        + " within the limit, " + Timeouts.words(next) + ": --pause " + next.toMillis()
+                                        + " within the limit, " + Timeouts.format(next) + ": --pause " + next.toMillis()
                                         + "ms")
                                 .orElse(" Accept an election for such a pause, and set a shorter --pause."));
     }
 
     /** Reports a verdict that needed no measurement and returns its exit code. */
-    private int refuse(Verdict verdict, String reason, PrintWriter out) {
+    private int reportWithoutMeasuring(Verdict verdict, String reason, PrintWriter out) {
         out.println(
                 json
-                        ? Json.line(new TreeMap<>(Map.of("verdict", verdict.word(), "findings", List.of(reason))))
-                        : "\n" + verdict.word().toUpperCase(Locale.ROOT) + "  " + reason);
+                        ? Json.line(new TreeMap<>(Map.of("verdict", verdict.id(), "findings", List.of(reason))))
+                        : "\n" + verdict.id().toUpperCase(Locale.ROOT) + "  " + reason);
         out.flush();
         return ExitCode.of(verdict).number();
     }
@@ -379,16 +386,16 @@ public final class TuneCommand extends Subcommand {
      *
      * @param session the session timeout; if present, it is checked instead of the other timeouts
      */
-    record Asked(Timeouts timeouts, Optional<Duration> session) {}
+    record CheckArgument(Timeouts timeouts, Optional<Duration> session) {}
 
     /** Parses {@code heartbeat=100ms,election-timeout=1s} or {@code session-timeout=5s}, or all three. */
-    static Asked asked(String text) {
+    static CheckArgument parseCheck(String text) {
         Map<String, Duration> values = new LinkedHashMap<>();
         for (String part : text.split(",")) {
             String[] sides = part.strip().split("=", 2);
             Optional<Duration> time = sides.length == 2 ? Durations.parse(sides[1]) : Optional.empty();
             if (time.isEmpty() || time.get().isNegative() || time.get().isZero()) {
-                throw unreadable(text);
+                throw malformedCheck(text);
             }
             if (time.get().toNanosPart() % 1_000_000 != 0) {
                 throw new UsageException("--check (" + text + "): " + sides[0] + " must be whole milliseconds");
@@ -397,17 +404,17 @@ public final class TuneCommand extends Subcommand {
         }
         Optional<Duration> session = Optional.ofNullable(values.remove("session-timeout"));
         if (session.isPresent() && values.isEmpty()) {
-            return new Asked(USUAL, session);
+            return new CheckArgument(ETCD_DEFAULTS, session);
         }
         Duration heartbeat = values.remove("heartbeat");
         Duration election = values.remove("election-timeout");
         if (heartbeat == null || election == null || !values.isEmpty()) {
-            throw unreadable(text);
+            throw malformedCheck(text);
         }
-        return new Asked(new Timeouts(heartbeat, election), session);
+        return new CheckArgument(new Timeouts(heartbeat, election), session);
     }
 
-    private static UsageException unreadable(String text) {
+    private static UsageException malformedCheck(String text) {
         return new UsageException(
                 "--check (" + text + ") must look like heartbeat=100ms,election-timeout=1s or session-timeout=5s");
     }

@@ -1,14 +1,14 @@
 package io.schism.harness.commands.tune;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.timeouts.Comparison;
-import io.schism.harness.timeouts.Comparison.Row;
-import io.schism.harness.timeouts.Conditions;
-import io.schism.harness.timeouts.Timeouts;
+import io.schism.harness.tuning.Comparison;
+import io.schism.harness.tuning.Comparison.Row;
+import io.schism.harness.tuning.Conditions;
+import io.schism.harness.tuning.Timeouts;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,9 +26,13 @@ import org.jspecify.annotations.Nullable;
  * @param machine a note about the test machine, or empty
  */
 record TuneComparison(
-        Comparison comparison, Map<String, Conditions> settings, Duration budget, Path folder, String machine) {
+        Comparison comparison,
+        Map<String, Conditions> settings,
+        Duration budget,
+        Path outputDirectory,
+        String machine) {
     /** Parses and validates {@code NAME=A,B,C}. Without {@code --try}, returns the system as configured. */
-    static Map<String, Conditions> settings(Conditions conditions, @Nullable String tried) {
+    static Map<String, Conditions> settings(Conditions conditions, @Nullable String candidates) {
         if (conditions.create(Map.of()).environment().isPresent()) {
             throw new UsageException(conditions.system() + " starts its nodes itself; tune needs a ProcessCluster");
         }
@@ -36,37 +40,37 @@ record TuneComparison(
             throw new UsageException(
                     "--loss needs root and nft, and --disk-delay needs FUSE; omit the option that this machine does not support");
         }
-        if (tried == null) {
+        if (candidates == null) {
             return Map.of(conditions.system(), conditions);
         }
-        if (!tried.matches("[^=,]+=[^=,]+(,[^=,]+)*")) {
-            throw new UsageException("--try (" + tried + ") must look like election-ms=500,1000,2000");
+        if (!candidates.matches("[^=,]+=[^=,]+(,[^=,]+)*")) {
+            throw new UsageException("--try (" + candidates + ") must look like election-ms=500,1000,2000");
         }
-        String[] sides = tried.split("=", 2);
+        String[] sides = candidates.split("=", 2);
         Map<String, Conditions> settings = new LinkedHashMap<>();
         for (String value : sides[1].split(",")) {
-            Conditions one = conditions.with(sides[0], value);
+            Conditions candidate = conditions.with(sides[0], value);
             try {
-                var unused = one.create(Map.of());
+                var unused = candidate.create(Map.of());
             } catch (IllegalArgumentException e) {
                 throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^--set ", "--try "));
             }
-            settings.put(sides[0] + "=" + value, one);
+            settings.put(sides[0] + "=" + value, candidate);
         }
         return settings;
     }
 
     /** Runs the comparison and returns the exit code. */
     int run(PrintWriter progress, PrintWriter out, boolean json) {
-        Duration each = budget.dividedBy(settings.size());
+        Duration budgetPerSetting = budget.dividedBy(settings.size());
         List<Row> rows = new ArrayList<>();
         try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
             for (Map.Entry<String, Conditions> setting : settings.entrySet()) {
-                Path directory = folder.resolve("setting-" + (rows.size() + 1));
-                progress.println(
-                        setting.getKey() + ": measuring failovers for " + Timeouts.words(each) + "; " + directory);
+                Path directory = outputDirectory.resolve("setting-" + (rows.size() + 1));
+                progress.println(setting.getKey() + ": measuring failovers for " + Timeouts.format(budgetPerSetting)
+                        + "; " + directory);
                 progress.flush();
-                rows.add(comparison.measure(setting.getKey(), setting.getValue(), each, directory));
+                rows.add(comparison.measure(setting.getKey(), setting.getValue(), budgetPerSetting, directory));
                 if (Thread.currentThread().isInterrupted()) {
                     break;
                 }
@@ -89,7 +93,7 @@ record TuneComparison(
                 rows,
                 List.of(
                         Row::setting,
-                        row -> row.judgement().verdict().word(),
+                        row -> row.result().verdict().id(),
                         row -> Integer.toString(row.measured().lost().size()),
                         row -> outage(row, 50),
                         row -> outage(row, 100),
@@ -98,9 +102,9 @@ record TuneComparison(
                                 : row.measured().pausesWithElection() + " of "
                                         + row.measured().pauses())));
         for (Row row : rows) {
-            row.judgement().findings().forEach(finding -> lines.add(row.setting() + ": " + finding));
-            if (row.measured().needless() > 0) {
-                lines.add(row.setting() + ": " + Amounts.count(row.measured().needless(), "spurious election")
+            row.result().findings().forEach(finding -> lines.add(row.setting() + ": " + finding));
+            if (row.measured().spuriousElections() > 0) {
+                lines.add(row.setting() + ": " + Formats.count(row.measured().spuriousElections(), "spurious election")
                         + " occurred without a fault.");
             }
         }
@@ -112,12 +116,12 @@ record TuneComparison(
     private static String outage(Row row, int percent) {
         return row.measured().isEmpty()
                 ? "-"
-                : Timeouts.words(row.measured().outages().percentile(percent));
+                : Timeouts.format(row.measured().outages().percentile(percent));
     }
 
     private static String json(List<Row> rows) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("verdict", Comparison.verdict(rows).word());
+        object.put("verdict", Comparison.verdict(rows).id());
         object.put("best", Comparison.best(rows).map(Row::setting).orElse(null));
         object.put("settings", rows.stream().map(TuneComparison::json).toList());
         return Json.line(object);
@@ -126,9 +130,9 @@ record TuneComparison(
     private static Map<String, @Nullable Object> json(Row row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("setting", row.setting());
-        object.put("verdict", row.judgement().verdict().word());
-        object.put("findings", row.judgement().findings());
-        object.putAll(TuneJson.figures(row.measured()));
+        object.put("verdict", row.result().verdict().id());
+        object.put("findings", row.result().findings());
+        object.putAll(TuneJson.metrics(row.measured()));
         return object;
     }
 }

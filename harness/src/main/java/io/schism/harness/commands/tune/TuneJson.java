@@ -1,8 +1,8 @@
 package io.schism.harness.commands.tune;
 
-import io.schism.harness.timeouts.Forecast;
-import io.schism.harness.timeouts.Measurement;
-import io.schism.harness.timeouts.Spread;
+import io.schism.harness.tuning.Distribution;
+import io.schism.harness.tuning.Forecast;
+import io.schism.harness.tuning.Measurement;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,28 +17,28 @@ final class TuneJson {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("heartbeatMs", millis(measured.timeouts().heartbeat()));
         object.put("electionTimeoutMs", millis(measured.timeouts().election()));
-        object.putAll(figures(measured));
+        object.putAll(metrics(measured));
         return object;
     }
 
-    static Map<String, @Nullable Object> figures(Measurement measured) {
+    static Map<String, @Nullable Object> metrics(Measurement measured) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("failovers", measured.lost().size());
         if (!measured.isEmpty()) {
-            Spread outages = measured.outages();
+            Distribution outages = measured.outages();
             object.put("failoverP50Ms", millis(outages.median()));
             object.put("failoverP50IntervalMs", interval(outages.interval(50)));
             object.put("failoverP90Ms", millis(outages.percentile(90)));
             object.put("failoverP90IntervalMs", interval(outages.interval(90)));
-            object.put("failoverMaxMs", millis(outages.longest()));
-            object.put("detectionP50Ms", millis(measured.median(Measurement.LostLeader::noticed)));
-            object.put("electionP50Ms", millis(measured.median(Measurement.LostLeader::elected)));
+            object.put("failoverMaxMs", millis(outages.max()));
+            object.put("detectionP50Ms", millis(measured.median(Measurement.Failover::detection)));
+            object.put("electionP50Ms", millis(measured.median(Measurement.Failover::elected)));
         }
         object.put("pauses", measured.pauses());
         object.put("pausesWithElection", measured.pauses() == 0 ? null : (Object) measured.pausesWithElection());
-        object.put("spuriousElections", measured.needless());
+        object.put("spuriousElections", measured.spuriousElections());
         object.put("problem", measured.problem().orElse(null));
-        object.put("consistency", measured.consistency().verdict().word());
+        object.put("consistency", measured.consistency().verdict().id());
         object.put("consistencyReason", measured.consistency().reason());
         object.put("operationsChecked", measured.consistency().operations());
         return object;
@@ -54,13 +54,13 @@ final class TuneJson {
                         * simulated.timeouts().heartbeat().toNanos()
                         / simulated.timeouts().election().toNanos()));
         object.put("failoverP50Ms", millis(simulated.median()));
-        object.put("failoverP90Ms", millis(simulated.ninetieth()));
-        object.put("toleratedPauseMs", millis(simulated.riddenOut()));
+        object.put("failoverP90Ms", millis(simulated.p90()));
+        object.put("toleratedPauseMs", millis(simulated.toleratedPause()));
         object.put("works", simulated.works());
         return object;
     }
 
-    private static Map<String, @Nullable Object> interval(Spread.Interval interval) {
+    private static Map<String, @Nullable Object> interval(Distribution.Interval interval) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("low", millis(interval.low()));
         object.put("high", millis(interval.high()));

@@ -1,7 +1,7 @@
 package io.schism.harness.commands.tune;
 
 import io.schism.harness.simulation.Outages.Way;
-import io.schism.harness.timeouts.Conditions;
+import io.schism.harness.tuning.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,31 +16,32 @@ record TunePlan(Conditions conditions, String software, Duration pause, Way way,
     private static final String NAME = "plan.txt";
 
     /** Returns the newest subdirectory that has the same plan and no result. */
-    Optional<Path> unfinished(Path folders) throws IOException {
-        if (!Files.isDirectory(folders)) {
+    Optional<Path> unfinished(Path parent) throws IOException {
+        if (!Files.isDirectory(parent)) {
             return Optional.empty();
         }
         List<Path> newestFirst;
-        try (Stream<Path> found = Files.list(folders)) {
-            newestFirst = found.sorted(Comparator.reverseOrder()).toList();
+        try (Stream<Path> entries = Files.list(parent)) {
+            newestFirst = entries.sorted(Comparator.reverseOrder()).toList();
         }
-        for (Path folder : newestFirst) {
-            Path plan = folder.resolve(NAME);
+        for (Path directory : newestFirst) {
+            Path plan = directory.resolve(NAME);
             if (Files.exists(plan)
-                    && !Files.exists(folder.resolve(TuneCommand.RESULT))
+                    && !Files.exists(directory.resolve(TuneCommand.RESULT))
                     && Files.readString(plan).equals(text())) {
-                return Optional.of(folder);
+                return Optional.of(directory);
             }
         }
         return Optional.empty();
     }
 
-    void keep(Path folder) throws IOException {
-        Files.createDirectories(folder);
-        Files.writeString(folder.resolve(NAME), text());
+    void save(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve(NAME), text());
     }
 
     private String text() {
-        return List.of(conditions.asked(), software, pause, way, budget, seed).toString();
+        return List.of(conditions.describeRequest(), software, pause, way, budget, seed)
+                .toString();
     }
 }

@@ -1,16 +1,16 @@
 package io.schism.harness.commands.tune;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.simulation.Outages.Way;
-import io.schism.harness.timeouts.Check.Judgement;
-import io.schism.harness.timeouts.LivingClients;
-import io.schism.harness.timeouts.LivingClients.Ended;
-import io.schism.harness.timeouts.LivingClients.Trouble;
-import io.schism.harness.timeouts.SessionCheck;
-import io.schism.harness.timeouts.Timeouts;
+import io.schism.harness.tuning.Check.Result;
+import io.schism.harness.tuning.KeepAliveClients;
+import io.schism.harness.tuning.KeepAliveClients.Disruption;
+import io.schism.harness.tuning.KeepAliveClients.Expirations;
+import io.schism.harness.tuning.SessionCheck;
+import io.schism.harness.tuning.Timeouts;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,39 +26,39 @@ import org.jspecify.annotations.Nullable;
  *
  * @param machine a note about the test machine, or empty
  */
-record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed, Path folder, String machine) {
+record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed, Path directory, String machine) {
     /** Runs the check and returns the exit code. */
     int run(PrintWriter progress, PrintWriter out, boolean json) {
-        List<String> wrong = check.wrongByItself();
-        if (!wrong.isEmpty()) {
-            return tell(new Judgement(Verdict.INVALID, wrong), null, out, json);
+        List<String> problems = check.staticProblems();
+        if (!problems.isEmpty()) {
+            return report(new Result(Verdict.INVALID, problems), null, out, json);
         }
         progress.println("keeping leases of " + TuneCheck.software(check.conditions(), check.timeouts()) + " on "
-                + check.conditions().place() + " alive for " + Timeouts.words(budget) + "; " + folder);
+                + check.conditions().location() + " alive for " + Timeouts.format(budget) + "; " + directory);
         progress.flush();
-        LivingClients.Found found;
-        Thread measuring = Thread.currentThread();
-        try (Interrupts interrupts = Interrupts.handledBy(measuring::interrupt);
-                LivingClients clients =
-                        new LivingClients(check.conditions(), check.timeouts(), folder.resolve("session"), seed)) {
-            found = clients.measure(way, check.session(), check.pause(), budget);
+        KeepAliveClients.Result measurement;
+        Thread measuringThread = Thread.currentThread();
+        try (Interrupts interrupts = Interrupts.handledBy(measuringThread::interrupt);
+                KeepAliveClients clients = new KeepAliveClients(
+                        check.conditions(), check.timeouts(), directory.resolve("session"), seed)) {
+            measurement = clients.measure(way, check.session(), check.pause(), budget);
         }
-        return tell(check.judge(found, seed), found, out, json);
+        return report(check.evaluate(measurement, seed), measurement, out, json);
     }
 
-    private int tell(Judgement judgement, LivingClients.@Nullable Found found, PrintWriter out, boolean json) {
+    private int report(Result result, KeepAliveClients.@Nullable Result measurement, PrintWriter out, boolean json) {
         if (json) {
-            out.println(Json.line(data(judgement, found)));
+            out.println(Json.line(data(result, measurement)));
         } else {
             out.println();
-            out.println(judgement.verdict().word().toUpperCase(Locale.ROOT) + "  "
-                    + (judgement.findings().isEmpty()
-                            ? "A session timeout of " + Timeouts.words(check.session()) + " meets the requirements."
-                            : String.join("\n         ", judgement.findings())));
-            if (found != null) {
-                Trouble.of(check.pause()).forEach(trouble -> out.println(sentence(trouble, found)));
-                if (found.granted().compareTo(check.session()) > 0) {
-                    out.println("etcd granted " + Timeouts.words(found.granted())
+            out.println(result.verdict().id().toUpperCase(Locale.ROOT) + "  "
+                    + (result.findings().isEmpty()
+                            ? "A session timeout of " + Timeouts.format(check.session()) + " meets the requirements."
+                            : String.join("\n         ", result.findings())));
+            if (measurement != null) {
+                Disruption.of(check.pause()).forEach(disruption -> out.println(summarize(disruption, measurement)));
+                if (measurement.grantedTtl().compareTo(check.session()) > 0) {
+                    out.println("etcd granted " + Timeouts.format(measurement.grantedTtl())
                             + " instead: the minimum TTL is 1.5 election timeouts.");
                 }
                 if (!machine.isEmpty()) {
@@ -67,36 +67,36 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
             }
         }
         out.flush();
-        return ExitCode.of(judgement.verdict()).number();
+        return ExitCode.of(result.verdict()).number();
     }
 
-    private String sentence(Trouble trouble, LivingClients.Found found) {
-        Ended ended = found.ended(trouble);
-        if (ended.of() == 0) {
-            return trouble.words(check.pause()) + " was not tested.";
+    private String summarize(Disruption disruption, KeepAliveClients.Result measurement) {
+        Expirations expirations = measurement.expired(disruption);
+        if (expirations.of() == 0) {
+            return disruption.describe(check.pause()) + " was not tested.";
         }
-        String text = trouble.words(check.pause()) + " expired " + ended.leases() + " of "
-                + Amounts.count(ended.of(), "lease");
-        return trouble == Trouble.CLIENT_PAUSES
-                ? text + String.format(Locale.ROOT, " (simulated: %.0f%%).", 100 * check.simulated(found, seed))
+        String text = disruption.describe(check.pause()) + " expired " + expirations.leases() + " of "
+                + Formats.count(expirations.of(), "lease");
+        return disruption == Disruption.CLIENT_PAUSES
+                ? text + String.format(Locale.ROOT, " (simulated: %.0f%%).", 100 * check.simulated(measurement, seed))
                 : text + ".";
     }
 
-    private Map<String, @Nullable Object> data(Judgement judgement, LivingClients.@Nullable Found found) {
+    private Map<String, @Nullable Object> data(Result result, KeepAliveClients.@Nullable Result measurement) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("verdict", judgement.verdict().word());
-        object.put("findings", judgement.findings());
+        object.put("verdict", result.verdict().id());
+        object.put("findings", result.findings());
         object.put("sessionTimeoutMs", check.session().toMillis());
         object.put("pauseMs", check.pause().toMillis());
-        if (found != null) {
-            object.put("grantedMs", found.granted().toMillis());
-            for (Trouble trouble : Trouble.of(check.pause())) {
-                Ended ended = found.ended(trouble);
+        if (measurement != null) {
+            object.put("grantedMs", measurement.grantedTtl().toMillis());
+            for (Disruption disruption : Disruption.of(check.pause())) {
+                Expirations expirations = measurement.expired(disruption);
                 object.put(
-                        trouble.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                        Map.of("ended", ended.leases(), "leases", ended.of()));
+                        disruption.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                        Map.of("ended", expirations.leases(), "leases", expirations.of()));
             }
-            object.put("simulatedShare", check.simulated(found, seed));
+            object.put("simulatedShare", check.simulated(measurement, seed));
         }
         return object;
     }

@@ -2,11 +2,11 @@ package io.schism.harness.run.engine;
 
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A logical process and its lazily opened client. Used by one worker at a time, but any thread may call {@link #leave}.
+ * A logical process and its lazily opened client. Used by one worker at a time, but any thread may call {@link #close}.
  */
 final class ClientProcess {
     final int thread;
@@ -14,7 +14,7 @@ final class ClientProcess {
     private final int node;
 
     private @Nullable Client client;
-    private boolean left;
+    private boolean closed;
 
     ClientProcess(int thread, int number, int node) {
         this.thread = thread;
@@ -23,16 +23,16 @@ final class ClientProcess {
     }
 
     /** Returns the client, opening it if necessary, or null if the process has been closed. */
-    @Nullable Client client(Workload workload, Stores stores) {
+    @Nullable Client client(Workload workload, SessionFactory stores) {
         synchronized (this) {
-            if (client != null || left) {
+            if (client != null || closed) {
                 return client;
             }
         }
         // Outside the lock, so that leave() does not wait when opening hangs.
         Client opened = workload.open(stores, node);
         synchronized (this) {
-            if (!left) {
+            if (!closed) {
                 client = opened;
                 return opened;
             }
@@ -42,10 +42,10 @@ final class ClientProcess {
     }
 
     /** Closes the client. */
-    void leave() {
+    void close() {
         Client closing;
         synchronized (this) {
-            left = true;
+            closed = true;
             closing = client;
             client = null;
         }

@@ -27,7 +27,7 @@ final class Closer {
     void close(ClientProcess process, Runnable afterwards) {
         threads.execute(() -> {
             try {
-                process.leave();
+                process.close();
             } catch (RuntimeException e) {
                 // Common on a broken connection, and it does not change what was recorded.
             } finally {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Completions {
     private final ConcurrentLinkedQueue<PendingCall> queue = new ConcurrentLinkedQueue<>();
-    private final Patience patience = new Patience();
+    private final SpinBudget spinBudget = new SpinBudget();
     private volatile @Nullable Thread sleeper;
     private volatile boolean woken;
 
@@ -20,16 +20,16 @@ final class Completions {
     }
 
     /** Returns whether the queue is empty. */
-    boolean empty() {
+    boolean isEmpty() {
         return queue.isEmpty();
     }
 
     /** Wakes the waiting thread. If none waits, the next wait returns at once. */
     void wake() {
         woken = true;
-        Thread asleep = sleeper;
-        if (asleep != null) {
-            LockSupport.unpark(asleep);
+        Thread waiter = sleeper;
+        if (waiter != null) {
+            LockSupport.unpark(waiter);
         }
     }
 
@@ -48,10 +48,10 @@ final class Completions {
             return;
         }
         long start = System.nanoTime();
-        for (int look = patience.looks(); look > 0; look--) {
+        for (int spin = spinBudget.spins(); spin > 0; spin--) {
             if (!queue.isEmpty() || woken) {
                 woken = false;
-                patience.found();
+                spinBudget.found();
                 return;
             }
             Thread.onSpinWait();
@@ -63,6 +63,6 @@ final class Completions {
         }
         sleeper = null;
         woken = false;
-        patience.slept(queue.isEmpty() ? nanos : System.nanoTime() - start);
+        spinBudget.slept(queue.isEmpty() ? nanos : System.nanoTime() - start);
     }
 }

@@ -5,7 +5,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class Engine implements AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
     private final Workload workload;
-    private final Stores stores;
+    private final SessionFactory stores;
     private final EngineOptions options;
     private final Recorder recorder;
     private final Clock clock;
@@ -49,20 +49,20 @@ public final class Engine implements AutoCloseable {
     private final Workers workers;
 
     /** Guards all fields below that are not volatile. */
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
 
     private final ClientProcess[] processes;
     private final @Nullable PendingCall[] calls;
-    private final Deque<Rest> resting = new ArrayDeque<>();
+    private final Deque<Backoff> backoffs = new ArrayDeque<>();
     private Context context;
     private Generator generator;
-    private int open;
+    private int pendingCount;
     private long nextCheck;
     private boolean exhausted;
     /** Whether a phase is running, so that a worker may advance it. */
-    private boolean driving;
+    private boolean phaseRunning;
     /** The time at which the thread in {@link #run} wakes up unless it is woken earlier. */
-    private long awaitedUntil;
+    private long wakeUpTime;
 
     private @Nullable String problem;
 
@@ -73,13 +73,13 @@ public final class Engine implements AutoCloseable {
     private final AtomicLong info = new AtomicLong();
 
     /** Creates an engine that uses the recorder's clock. Clients are opened lazily. */
-    public Engine(Workload workload, Stores stores, EngineOptions options, Recorder recorder) {
+    public Engine(Workload workload, SessionFactory stores, EngineOptions options, Recorder recorder) {
         this.workload = workload;
         this.stores = stores;
         this.options = options;
         this.recorder = recorder;
         this.clock = recorder.clock();
-        this.workers = new Workers(workload, stores, completions, options.concurrency(), this::help);
+        this.workers = new Workers(workload, stores, completions, options.concurrency(), this::advanceFromWorker);
         this.processes = new ClientProcess[options.concurrency()];
         this.calls = new PendingCall[options.concurrency()];
         for (int thread = 0; thread < processes.length; thread++) {
@@ -94,30 +94,30 @@ public final class Engine implements AutoCloseable {
      * exception in the generator ends the phase but preserves the history.
      */
     public PhaseEnd run(Generator phase) {
-        turn.lock();
+        lock.lock();
         try {
             generator = phase;
             problem = null;
             exhausted = false;
-            driving = true;
+            phaseRunning = true;
         } finally {
-            turn.unlock();
+            lock.unlock();
         }
         long wait = 0;
         while (wait >= 0) {
             completions.await(wait, workers::serveAll);
-            turn.lock();
+            lock.lock();
             try {
                 wait = advance();
-                driving = wait >= 0;
-                awaitedUntil = clock.nanos() + wait;
+                phaseRunning = wait >= 0;
+                wakeUpTime = clock.nanos() + wait;
             } finally {
-                turn.unlock();
+                lock.unlock();
             }
         }
         // A stop request after the last operation does not count as an early end.
         context = context.at(clock.nanos());
-        exhausted = exhausted || (problem == null && ask() instanceof Generator.Exhausted);
+        exhausted = exhausted || (problem == null && pollGenerator() instanceof Generator.Exhausted);
         drain();
         stopped = false;
         if (problem != null) {
@@ -133,21 +133,21 @@ public final class Engine implements AutoCloseable {
      */
     private long advance() {
         while (!exhausted && !stopped && problem == null) {
-            if (takeCompletions()) {
+            if (processCompletions()) {
                 continue;
             }
             context = context.at(clock.nanos());
-            endRests();
+            expireBackoffs();
             abandonOverdue(0);
             if (problem != null) {
                 break;
             }
-            if (open == processes.length) {
+            if (pendingCount == processes.length) {
                 // Every process is busy: nothing is due until a call completes.
                 workers.serve();
                 return CHECK_NANOS;
             }
-            Generator.Next step = ask();
+            Generator.Next step = pollGenerator();
             if (step instanceof Generator.Emit emit) {
                 long wait = perform(emit);
                 if (wait > 0) {
@@ -171,19 +171,19 @@ public final class Engine implements AutoCloseable {
      * the next call itself. Going through the thread in {@link #run} would cost two context switches per operation, on
      * CPUs that the cluster needs.
      */
-    private void help() {
-        while (!completions.empty()) {
-            if (!turn.tryLock()) {
+    private void advanceFromWorker() {
+        while (!completions.isEmpty()) {
+            if (!lock.tryLock()) {
                 // The lock holder checks the queue again after releasing the lock.
                 completions.wake();
                 return;
             }
             boolean wake;
             try {
-                long wait = driving ? advance() : -1;
-                wake = wait < 0 || clock.nanos() + wait < awaitedUntil;
+                long wait = phaseRunning ? advance() : -1;
+                wake = wait < 0 || clock.nanos() + wait < wakeUpTime;
             } finally {
-                turn.unlock();
+                lock.unlock();
             }
             if (wake) {
                 completions.wake();
@@ -227,14 +227,14 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Records completions before any new invocation. Otherwise sequential calls would appear concurrent. */
-    private boolean takeCompletions() {
+    private boolean processCompletions() {
         PendingCall call = completions.poll();
         if (call == null) {
             return false;
         }
         for (; call != null; call = completions.poll()) {
             if (call.abandoned) {
-                workers.cameBack(call);
+                workers.abandonedCallReturned(call);
             } else {
                 complete(call, call.outcome, () -> {});
             }
@@ -245,22 +245,22 @@ public final class Engine implements AutoCloseable {
     private void complete(PendingCall call, Outcome outcome, Runnable afterClosing) {
         ClientProcess process = call.process;
         calls[process.thread] = null;
-        open--;
+        pendingCount--;
         if (OperationKind.of(call.invocation) != OperationKind.BOOKKEEPING) {
             count(outcome.type());
         }
-        boolean answered = outcome.type() == Operation.Type.OK || outcome.value() != null;
+        boolean hasResponse = outcome.type() == Operation.Type.OK || outcome.value() != null;
         Operation invocation = call.invocation;
         Operation completion = recorder.record(
                 process.number,
                 outcome.type(),
                 invocation.f(),
                 invocation.key(),
-                answered ? outcome.value() : invocation.value(),
+                hasResponse ? outcome.value() : invocation.value(),
                 outcome.error(),
                 outcome.errorKind());
-        boolean ended = outcome.type() == Operation.Type.INFO;
-        if (ended) {
+        boolean processCrashed = outcome.type() == Operation.Type.INFO;
+        if (processCrashed) {
             // The old client may be broken, so the next process gets a new one.
             processes[process.thread] = new ClientProcess(
                     process.thread, process.number + processes.length, process.thread % stores.nodes());
@@ -268,18 +268,18 @@ public final class Engine implements AutoCloseable {
         }
         context = context.at(completion.time());
         if (outcome.refused() && !options.rest().isZero()) {
-            resting.add(
-                    new Rest(process.thread, completion.time() + options.rest().toNanos()));
+            backoffs.add(new Backoff(
+                    process.thread, completion.time() + options.rest().toNanos()));
         } else {
-            context = context.completed(process.thread, ended);
+            context = context.completed(process.thread, processCrashed);
         }
         notifyGenerator(completion);
     }
 
     /** Frees the threads whose backoff has expired. */
-    private void endRests() {
-        for (Rest rest = resting.peek(); rest != null && rest.until <= context.time(); rest = resting.peek()) {
-            resting.remove();
+    private void expireBackoffs() {
+        for (Backoff rest = backoffs.peek(); rest != null && rest.until <= context.time(); rest = backoffs.peek()) {
+            backoffs.remove();
             context = context.completed(rest.thread, false);
         }
     }
@@ -290,7 +290,7 @@ public final class Engine implements AutoCloseable {
         long wait = planned.time() - context.time();
         if (wait > 0) {
             // Poll the generator again later, because completions in the meantime may change its next operation.
-            return Math.min(wait, resting.isEmpty() ? CHECK_NANOS : PENDING_NANOS);
+            return Math.min(wait, backoffs.isEmpty() ? CHECK_NANOS : PENDING_NANOS);
         }
         int thread = planned.process() < 0 ? -1 : context.threadOf(planned.process());
         if (thread < 0 || !context.isFree(thread) || context.processOf(thread) != planned.process()) {
@@ -306,7 +306,7 @@ public final class Engine implements AutoCloseable {
                 processes[thread],
                 invocation.time() + options.callLimit().toNanos());
         calls[thread] = call;
-        open++;
+        pendingCount++;
         if (OperationKind.of(invocation) != OperationKind.BOOKKEEPING) {
             invoked.lazySet(invoked.getPlain() + 1);
         }
@@ -319,22 +319,22 @@ public final class Engine implements AutoCloseable {
     /**
      * Abandons the calls that have timed out.
      *
-     * @param earlier a deadline for all calls that applies if it precedes their own; 0 for none
+     * @param drainDeadline a deadline for all calls that applies if it precedes their own; 0 for none
      */
-    private void abandonOverdue(long earlier) {
+    private void abandonOverdue(long drainDeadline) {
         long now = context.time();
         if (now < nextCheck) {
             return;
         }
         nextCheck = now + CHECK_NANOS;
         for (PendingCall call : calls) {
-            if (call == null || (now < call.limit && (earlier == 0 || now < earlier))) {
+            if (call == null || (now < call.limit && (drainDeadline == 0 || now < drainDeadline))) {
                 continue;
             }
             call.abandoned = true;
             workers.abandon();
-            long passed = (now - call.invocation.time()) / 1_000_000;
-            Outcome unknown = Outcome.info(ErrorKind.ABANDONED, "given up: no response after " + passed + " ms");
+            long elapsedMillis = (now - call.invocation.time()) / 1_000_000;
+            Outcome unknown = Outcome.info(ErrorKind.ABANDONED, "given up: no response after " + elapsedMillis + " ms");
             complete(call, unknown, call::endWorker);
         }
         if (workers.stuck() > ABANDONED_LIMIT) {
@@ -348,8 +348,8 @@ public final class Engine implements AutoCloseable {
         long limit = stopped || problem != null
                 ? clock.nanos() + options.drainLimit().toNanos()
                 : 0;
-        while (open > 0) {
-            if (takeCompletions()) {
+        while (pendingCount > 0) {
+            if (processCompletions()) {
                 continue;
             }
             if (limit == 0 && stopped) {
@@ -362,7 +362,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Polls the generator. An exception ends the phase instead of losing the history. */
-    private Generator.Next ask() {
+    private Generator.Next pollGenerator() {
         try {
             return generator.next(context);
         } catch (RuntimeException | StackOverflowError e) {
@@ -393,5 +393,5 @@ public final class Engine implements AutoCloseable {
     }
 
     /** A thread that is backing off. All backoffs have the same length, so they expire in FIFO order. */
-    private record Rest(int thread, long until) {}
+    private record Backoff(int thread, long until) {}
 }

@@ -17,7 +17,7 @@ public record Progress(long nanos, long ok, long fail, long info, long open) {
 
     /** Returns the completed operations per second since an earlier snapshot, or 0 if no time has passed. */
     public double rateSince(Progress earlier) {
-        long passed = nanos - earlier.nanos;
-        return passed <= 0 ? 0 : (completed() - earlier.completed()) * 1e9 / passed;
+        long elapsedNanos = nanos - earlier.nanos;
+        return elapsedNanos <= 0 ? 0 : (completed() - earlier.completed()) * 1e9 / elapsedNanos;
     }
 }

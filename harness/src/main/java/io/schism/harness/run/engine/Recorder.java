@@ -1,6 +1,6 @@
 package io.schism.harness.run.engine;
 
-import io.schism.checkers.Amounts;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -102,7 +102,7 @@ public final class Recorder implements AutoCloseable {
             @Nullable ErrorKind errorKind) {
         synchronized (lock) {
             if (operations.size() - written >= BACKLOG_LIMIT) {
-                awaitRoom();
+                awaitCapacity();
             }
             if (closed) {
                 throw new IllegalStateException("the history is closed; cannot record " + f);
@@ -162,7 +162,7 @@ public final class Recorder implements AutoCloseable {
         synchronized (lock) {
             if (writer.isAlive() && problem == null) {
                 problem = "writing the history timed out after " + CLOSE_MILLIS / 1_000
-                        + " s; the file is missing the last " + Amounts.count(operations.size() - written, "operation");
+                        + " s; the file is missing the last " + Formats.count(operations.size() - written, "operation");
             }
         }
     }
@@ -194,11 +194,11 @@ public final class Recorder implements AutoCloseable {
             while (operations.size() == written && !closed) {
                 lock.wait();
             }
-            long left = LINGER_MILLIS;
+            long remainingMillis = LINGER_MILLIS;
             long end = System.nanoTime() / 1_000_000 + LINGER_MILLIS;
-            while (operations.size() - written < BATCH && !closed && left > 0) {
-                lock.wait(left);
-                left = end - System.nanoTime() / 1_000_000;
+            while (operations.size() - written < BATCH && !closed && remainingMillis > 0) {
+                lock.wait(remainingMillis);
+                remainingMillis = end - System.nanoTime() / 1_000_000;
             }
             return new ArrayList<>(operations.subList(written, operations.size()));
         }
@@ -207,7 +207,7 @@ public final class Recorder implements AutoCloseable {
     /**
      * Ignores interrupts, because an operation that happened must be recorded; restores the interrupt flag afterwards.
      */
-    private void awaitRoom() {
+    private void awaitCapacity() {
         boolean interrupted = false;
         while (operations.size() - written >= BACKLOG_LIMIT && problem == null && !closed) {
             try {

@@ -5,7 +5,7 @@ import io.schism.nemesis.DaemonThread;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class Worker implements Runnable {
     private final Workers workers;
     private final Workload workload;
-    private final Stores stores;
+    private final SessionFactory stores;
     private final Completions completions;
     private final Thread thread;
-    private final Patience patience = new Patience();
+    private final SpinBudget spinBudget = new SpinBudget();
     private volatile boolean woken;
     private volatile boolean retired;
     /** The call in progress; guarded by this. */
     private @Nullable PendingCall current;
 
-    Worker(Workers workers, Workload workload, Stores stores, Completions completions) {
+    Worker(Workers workers, Workload workload, SessionFactory stores, Completions completions) {
         this.workers = workers;
         this.workload = workload;
         this.stores = stores;
@@ -74,7 +74,7 @@ final class Worker implements Runnable {
             }
             // Register as polling before the engine sees the completion. Otherwise it would wake another worker for the
             // call that this one is about to take.
-            workers.look();
+            workers.startPolling();
             completions.add(call);
             workers.help();
         }
@@ -97,11 +97,11 @@ final class Worker implements Runnable {
             if (call != null) {
                 return call;
             }
-            for (int look = patience.looks(); look > 0; look--) {
+            for (int spin = spinBudget.spins(); spin > 0; spin--) {
                 Thread.onSpinWait();
                 call = workers.poll();
                 if (call != null) {
-                    patience.found();
+                    spinBudget.found();
                     return call;
                 }
             }
@@ -119,7 +119,7 @@ final class Worker implements Runnable {
             LockSupport.park(this);
         }
         woken = false;
-        patience.slept(System.nanoTime() - start);
+        spinBudget.slept(System.nanoTime() - start);
     }
 
     /** Performs a call. Catches every throwable, because a client must not end the run. */

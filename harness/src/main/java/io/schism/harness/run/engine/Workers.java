@@ -1,7 +1,7 @@
 package io.schism.harness.run.engine;
 
 import io.schism.workloads.Workload;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -16,37 +16,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class Workers {
     private final Workload workload;
-    private final Stores stores;
+    private final SessionFactory stores;
     private final Completions completions;
     private final int concurrency;
-    private final Runnable helping;
+    private final Runnable afterCall;
 
     private final ConcurrentLinkedQueue<PendingCall> calls = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
     /** The number of awake workers that will poll for a call before they park. */
-    private final AtomicInteger looking = new AtomicInteger();
+    private final AtomicInteger polling = new AtomicInteger();
 
     private final ConcurrentLinkedDeque<Worker> asleep = new ConcurrentLinkedDeque<>();
     private final List<Worker> all = new ArrayList<>();
-    private int staff;
+    private int poolSize;
     private int stuck;
     private volatile boolean closed;
 
     /**
-     * @param helping the callback that a worker runs after each call
+     * @param afterCall the callback that a worker runs after each call
      */
-    Workers(Workload workload, Stores stores, Completions completions, int concurrency, Runnable helping) {
+    Workers(Workload workload, SessionFactory stores, Completions completions, int concurrency, Runnable afterCall) {
         this.workload = workload;
         this.stores = stores;
         this.completions = completions;
         this.concurrency = concurrency;
-        this.helping = helping;
+        this.afterCall = afterCall;
     }
 
     /** Queues a call. It may wait for a worker that is about to finish; {@link #serveAll} bounds that wait. */
     void dispatch(PendingCall call) {
         calls.add(call);
-        if (queued.incrementAndGet() > looking.get() + 1) {
+        if (queued.incrementAndGet() > polling.get() + 1) {
             wakeOne();
         }
     }
@@ -56,7 +56,7 @@ final class Workers {
      * dispatch.
      */
     void serve() {
-        for (int missing = queued.get() - looking.get(); missing > 0; missing--) {
+        for (int missing = queued.get() - polling.get(); missing > 0; missing--) {
             wakeOne();
         }
     }
@@ -70,15 +70,15 @@ final class Workers {
 
     /** Removes the worker of an abandoned call from the pool size. */
     synchronized void abandon() {
-        staff--;
+        poolSize--;
         stuck++;
     }
 
     /** Records that an abandoned call has returned. */
-    synchronized void cameBack(PendingCall call) {
+    synchronized void abandonedCallReturned(PendingCall call) {
         stuck--;
         if (!call.workerEnded) {
-            staff++;
+            poolSize++;
         }
     }
 
@@ -100,29 +100,29 @@ final class Workers {
     private synchronized void wakeOne() {
         Worker sleeper = asleep.poll();
         if (sleeper != null) {
-            looking.incrementAndGet();
+            polling.incrementAndGet();
             sleeper.wake();
             return;
         }
-        if (staff == concurrency) {
+        if (poolSize == concurrency) {
             // All workers are awake, and there are never more open calls than workers: one of them will take it.
             return;
         }
-        staff++;
-        looking.incrementAndGet();
+        poolSize++;
+        polling.incrementAndGet();
         if (all.size() > 2 * concurrency) {
             all.removeIf(worker -> !worker.alive());
         }
-        Worker hired = new Worker(this, workload, stores, completions);
-        all.add(hired);
-        hired.start();
+        Worker newWorker = new Worker(this, workload, stores, completions);
+        all.add(newWorker);
+        newWorker.start();
     }
 
     // ---- For the workers
 
     /** Runs the callback after a worker has finished a call. */
     void help() {
-        helping.run();
+        afterCall.run();
     }
 
     /** Returns the next call, or null if there is none. A worker that gets a call no longer counts as polling. */
@@ -130,19 +130,19 @@ final class Workers {
         PendingCall call = calls.poll();
         if (call != null) {
             queued.decrementAndGet();
-            looking.decrementAndGet();
+            polling.decrementAndGet();
         }
         return call;
     }
 
     /** Registers the calling worker as polling. */
-    void look() {
-        looking.incrementAndGet();
+    void startPolling() {
+        polling.incrementAndGet();
     }
 
     /** Deregisters a polling worker that is exiting. */
     void leave() {
-        looking.decrementAndGet();
+        polling.decrementAndGet();
     }
 
     /**
@@ -151,14 +151,14 @@ final class Workers {
      * @return false when a call arrived at the last moment, so that the worker must take it instead
      */
     boolean sleep(Worker worker) {
-        looking.decrementAndGet();
+        polling.decrementAndGet();
         asleep.push(worker);
         // The engine adds a call, then reads the count. This worker lowers the count, then looks for calls. So at least
         // one of them sees the other.
         if (calls.isEmpty() || !asleep.remove(worker)) {
             return true;
         }
-        looking.incrementAndGet();
+        polling.incrementAndGet();
         return false;
     }
 }

@@ -2,10 +2,10 @@ package io.schism.harness.run.replica;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.Copy;
-import io.schism.checkers.replica.Observation.Occasion;
-import io.schism.checkers.replica.Observation.Question;
-import io.schism.checkers.replica.Observation.Silence;
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.Query;
+import io.schism.checkers.replica.Observation.StateHash;
+import io.schism.checkers.replica.Observation.Timing;
 import io.schism.checkers.replica.ReplicaConsistency;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.system.NodePoll;
@@ -15,9 +15,9 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Node;
 import io.schism.results.store.JsonLines;
 import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.Replica.AppliedState;
 import io.schism.workloads.client.Replica.Digest;
-import io.schism.workloads.client.Replica.Place;
-import io.schism.workloads.client.Replica.Standing;
+import io.schism.workloads.client.Replica.NodeStatus;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.io.UncheckedIOException;
@@ -41,25 +41,25 @@ import java.util.function.LongSupplier;
  * etcd reads all keys to compute one. Responses and failures are written to a file immediately. Not thread-safe.
  */
 public final class ReplicaWatch implements AutoCloseable {
-    private static final Duration DEADLINE = Duration.ofMillis(700);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(700);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final long PERIOD_MS = 1000;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
-    private static final int ROUNDS_PER_DIGEST = 5;
-    private static final int MOST_TRIES = 3;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int ROUNDS_PER_HASH = 5;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final List<Node> nodes;
     private final Map<Node, NodeWatch> watches = new LinkedHashMap<>();
     private final JsonLines log;
     private final List<Observation> observations = new ArrayList<>();
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch stopSignal = new CountDownLatch(1);
     private final Thread sampler = DaemonThread.of("schism-replicas", this::sample);
 
     private ReplicaWatch(TestedSystem system, Environment environment, LongSupplier nanos, JsonLines log) {
         this.nodes = environment.nodes();
         this.log = log;
-        nodes.forEach(node ->
-                watches.put(node, new NodeWatch(node, system.look(environment, node, DEADLINE), nanos, this::note)));
+        nodes.forEach(node -> watches.put(
+                node, new NodeWatch(node, system.inspect(environment, node, REQUEST_TIMEOUT), nanos, this::record)));
     }
 
     /**
@@ -81,17 +81,17 @@ public final class ReplicaWatch implements AutoCloseable {
      */
     public void conclude() {
         stopSampling();
-        long furthest = furthest(round(true));
-        Map<Node, Standing> standings = round(true);
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!oneSkipped()
-                && !allAt(furthest, standings)
+        long highestRevision = highestRevision(round(true));
+        Map<Node, NodeStatus> statuses = round(true);
+        long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        while (!anyNodeSkippedEntry()
+                && !allAt(highestRevision, statuses)
                 && System.nanoTime() < end
-                && Polling.sleep(BETWEEN_LOOKS)) {
-            standings = round(true);
+                && Polling.sleep(POLL_INTERVAL)) {
+            statuses = round(true);
         }
-        for (int i = 0; i < MOST_TRIES && !compared(furthest, standings); i++) {
-            standings = round(true);
+        for (int i = 0; i < MAX_ATTEMPTS && !fetchComparableHashes(highestRevision, statuses); i++) {
+            statuses = round(true);
         }
     }
 
@@ -104,15 +104,15 @@ public final class ReplicaWatch implements AutoCloseable {
 
     private void sample() {
         try {
-            for (int rounds = 1; !over.await(PERIOD_MS, TimeUnit.MILLISECONDS); rounds++) {
-                Map<Node, Standing> standings = round(false);
-                if (rounds % ROUNDS_PER_DIGEST == 0 && standings.size() > 1) {
-                    long common = standings.values().stream()
-                            .mapToLong(Standing::position)
+            for (int rounds = 1; !stopSignal.await(PERIOD_MS, TimeUnit.MILLISECONDS); rounds++) {
+                Map<Node, NodeStatus> statuses = round(false);
+                if (rounds % ROUNDS_PER_HASH == 0 && statuses.size() > 1) {
+                    long common = statuses.values().stream()
+                            .mapToLong(NodeStatus::revision)
                             .min()
                             .orElseThrow();
-                    NodePoll.ask(
-                            List.copyOf(standings.keySet()), node -> watch(node).copy(common, false));
+                    NodePoll.query(
+                            List.copyOf(statuses.keySet()), node -> watch(node).copy(common, false));
                 }
             }
         } catch (InterruptedException e) {
@@ -121,38 +121,38 @@ public final class ReplicaWatch implements AutoCloseable {
     }
 
     /** Returns the status of each node that responds. */
-    private Map<Node, Standing> round(boolean atRest) {
-        return NodePoll.ask(nodes, node -> watch(node).standing(atRest));
+    private Map<Node, NodeStatus> round(boolean quiescent) {
+        return NodePoll.query(nodes, node -> watch(node).standing(quiescent));
     }
 
-    private static long furthest(Map<Node, Standing> standings) {
-        return standings.values().stream().mapToLong(Standing::position).max().orElse(0);
+    private static long highestRevision(Map<Node, NodeStatus> statuses) {
+        return statuses.values().stream().mapToLong(NodeStatus::revision).max().orElse(0);
     }
 
-    private boolean allAt(long position, Map<Node, Standing> standings) {
-        return standings.keySet().containsAll(nodes)
-                && standings.values().stream().allMatch(standing -> standing.position() >= position);
+    private boolean allAt(long revision, Map<Node, NodeStatus> statuses) {
+        return statuses.keySet().containsAll(nodes)
+                && statuses.values().stream().allMatch(standing -> standing.revision() >= revision);
     }
 
     /** Checks whether two nodes have the same applied index but different revisions. */
-    private boolean oneSkipped() {
-        Collection<Place> places =
-                NodePoll.ask(nodes, node -> watch(node).place()).values();
+    private boolean anyNodeSkippedEntry() {
+        Collection<AppliedState> places =
+                NodePoll.query(nodes, node -> watch(node).place()).values();
         return places.stream().distinct().count()
-                > places.stream().map(Place::appliedIndex).distinct().count();
+                > places.stream().map(AppliedState::appliedIndex).distinct().count();
     }
 
     /** Fetches the state hashes at a revision. Returns true if every node returned one and they are comparable. */
-    private boolean compared(long position, Map<Node, Standing> standings) {
-        Map<Node, Long> bases = NodePoll.ask(nodes, node -> {
-            Standing standing = standings.get(node);
-            if (standing != null && standing.position() < position) {
+    private boolean fetchComparableHashes(long revision, Map<Node, NodeStatus> statuses) {
+        Map<Node, Long> bases = NodePoll.query(nodes, node -> {
+            NodeStatus standing = statuses.get(node);
+            if (standing != null && standing.revision() < revision) {
                 watch(node)
-                        .noCopy("the node reached only revision " + standing.position() + ", while another reached "
-                                + position);
+                        .recordMissingHash("the node reached only revision " + standing.revision()
+                                + ", while another reached " + revision);
                 return Optional.empty();
             }
-            return watch(node).copy(position, true);
+            return watch(node).copy(revision, true);
         });
         return bases.size() == nodes.size()
                 && bases.values().stream().distinct().count() == 1;
@@ -162,7 +162,7 @@ public final class ReplicaWatch implements AutoCloseable {
         return Objects.requireNonNull(watches.get(node));
     }
 
-    private void note(Observation observation) {
+    private void record(Observation observation) {
         synchronized (observations) {
             observations.add(observation);
         }
@@ -170,9 +170,9 @@ public final class ReplicaWatch implements AutoCloseable {
     }
 
     private void stopSampling() {
-        over.countDown();
+        stopSignal.countDown();
         try {
-            sampler.join(PATIENCE.toMillis());
+            sampler.join(CATCH_UP_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -193,85 +193,86 @@ public final class ReplicaWatch implements AutoCloseable {
     /** Polls one node and records its responses. Not thread-safe. */
     static final class NodeWatch implements AutoCloseable {
         /** The attempts while the applied index exceeds the commit index, since a status response is not atomic. */
-        private static final int ANSWERS_IN_A_ROW = 3;
+        private static final int STATUS_ATTEMPTS = 3;
 
         private final Node node;
         private final Session session;
         private final Replica replica;
         private final LongSupplier nanos;
-        private final Consumer<Observation> notes;
+        private final Consumer<Observation> sink;
 
-        NodeWatch(Node node, Session session, LongSupplier nanos, Consumer<Observation> notes) {
+        NodeWatch(Node node, Session session, LongSupplier nanos, Consumer<Observation> sink) {
             this.node = node;
             this.session = session;
-            this.replica = session.ability(Replica.class)
+            this.replica = session.capability(Replica.class)
                     .orElseThrow(() -> new IllegalArgumentException("the system does not expose replica status"));
             this.nanos = nanos;
-            this.notes = notes;
+            this.sink = sink;
         }
 
         /** Returns the node's status, or empty if it does not respond. */
-        Optional<Standing> standing(boolean atRest) {
-            long asked = nanos.getAsLong();
+        Optional<NodeStatus> standing(boolean quiescent) {
+            long requestTime = nanos.getAsLong();
             try {
-                Standing last = replica.standing();
-                note(last, asked, atRest);
+                NodeStatus last = replica.status();
+                record(last, requestTime, quiescent);
                 for (int i = 1;
-                        i < ANSWERS_IN_A_ROW && last.commitIndex() >= 0 && last.appliedIndex() > last.commitIndex();
+                        i < STATUS_ATTEMPTS && last.commitIndex() >= 0 && last.appliedIndex() > last.commitIndex();
                         i++) {
-                    asked = nanos.getAsLong();
-                    last = replica.standing();
-                    note(last, asked, atRest);
+                    requestTime = nanos.getAsLong();
+                    last = replica.status();
+                    record(last, requestTime, quiescent);
                 }
                 return Optional.of(last);
-            } catch (StoreException silent) {
-                silence(Question.STANDING, asked, atRest, String.valueOf(silent.getMessage()));
+            } catch (StoreException unresponsive) {
+                recordNoResponse(Query.STATUS, requestTime, quiescent, String.valueOf(unresponsive.getMessage()));
                 return Optional.empty();
             }
         }
 
         /** Records the state hash at a revision and returns its base revision, or empty if there is no hash. */
-        Optional<Long> copy(long position, boolean atRest) {
-            long asked = nanos.getAsLong();
+        Optional<Long> copy(long revision, boolean quiescent) {
+            long requestTime = nanos.getAsLong();
             try {
-                Optional<Digest> digest = replica.digest(position);
+                Optional<Digest> digest = replica.digest(revision);
                 if (digest.isPresent()) {
                     Digest copy = digest.get();
-                    notes.accept(
-                            new Copy(node.name(), occasion(asked, atRest), copy.position(), copy.base(), copy.value()));
+                    sink.accept(new StateHash(
+                            node.name(), occasion(requestTime, quiescent), copy.revision(), copy.base(), copy.value()));
                     return Optional.of(copy.base());
                 }
-                silence(Question.COPY, asked, atRest, "the node has no state hash for revision " + position);
-            } catch (StoreException silent) {
-                silence(Question.COPY, asked, atRest, String.valueOf(silent.getMessage()));
+                recordNoResponse(
+                        Query.HASH, requestTime, quiescent, "the node has no state hash for revision " + revision);
+            } catch (StoreException unresponsive) {
+                recordNoResponse(Query.HASH, requestTime, quiescent, String.valueOf(unresponsive.getMessage()));
             }
             return Optional.empty();
         }
 
         /** Returns the node's applied index with the matching revision, or empty if unavailable. */
-        Optional<Place> place() {
-            long asked = nanos.getAsLong();
+        Optional<AppliedState> place() {
+            long requestTime = nanos.getAsLong();
             try {
-                Optional<Place> place = replica.place();
-                place.ifPresent(found -> notes.accept(new Observation.Place(
-                        node.name(), occasion(asked, true), found.appliedIndex(), found.position())));
+                Optional<AppliedState> place = replica.appliedState();
+                place.ifPresent(found -> sink.accept(new Observation.AppliedRevision(
+                        node.name(), occasion(requestTime, true), found.appliedIndex(), found.revision())));
                 return place;
-            } catch (StoreException silent) {
+            } catch (StoreException unresponsive) {
                 return Optional.empty(); // the other requests record that the node is unresponsive
             }
         }
 
         /** Records that no state hash is available. */
-        void noCopy(String why) {
-            silence(Question.COPY, nanos.getAsLong(), true, why);
+        void recordMissingHash(String reason) {
+            recordNoResponse(Query.HASH, nanos.getAsLong(), true, reason);
         }
 
-        private void note(Standing standing, long asked, boolean atRest) {
-            notes.accept(new Observation.Standing(
+        private void record(NodeStatus standing, long requestTime, boolean quiescent) {
+            sink.accept(new Observation.Status(
                     node.name(),
-                    occasion(asked, atRest),
+                    occasion(requestTime, quiescent),
                     standing.coherent(),
-                    standing.leads(),
+                    standing.isLeader(),
                     standing.term(),
                     standing.vote().orElse(null),
                     standing.leader().orElse(null),
@@ -279,12 +280,12 @@ public final class ReplicaWatch implements AutoCloseable {
                     standing.appliedIndex()));
         }
 
-        private void silence(Question question, long asked, boolean atRest, String why) {
-            notes.accept(new Silence(node.name(), occasion(asked, atRest), question, why));
+        private void recordNoResponse(Query question, long requestTime, boolean quiescent, String reason) {
+            sink.accept(new NoResponse(node.name(), occasion(requestTime, quiescent), question, reason));
         }
 
-        private Occasion occasion(long asked, boolean atRest) {
-            return new Occasion(asked, nanos.getAsLong(), atRest);
+        private Timing occasion(long requestTime, boolean quiescent) {
+            return new Timing(requestTime, nanos.getAsLong(), quiescent);
         }
 
         @Override

@@ -2,7 +2,7 @@ package io.schism.harness.run.replica;
 
 import io.schism.harness.environment.Environment;
 import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.TestedSystem.RoleTaken;
+import io.schism.harness.system.TestedSystem.RoleChange;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.target.Node;
 import io.schism.results.store.RoleLog;
@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * because the node's clock may be skewed.
  */
 public final class RoleWatch implements AutoCloseable {
-    private static final long BETWEEN_LOOKS_MS = 25;
-    private static final long PATIENCE_MS = 5_000;
-    private static final long MOST_BYTES = 1 << 20;
-    private static final Pattern STAMP =
+    private static final long POLL_INTERVAL_MS = 25;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
+    private static final long MAX_READ_BYTES = 1 << 20;
+    private static final Pattern TIMESTAMP =
             Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d\\.\\d{3,9})(Z|[+-]\\d\\d:\\d\\d)?");
 
     private final LongSupplier nanos;
@@ -50,27 +50,27 @@ public final class RoleWatch implements AutoCloseable {
     private final Map<String, Long> snapshots = new ConcurrentSkipListMap<>();
 
     private final AtomicLong highestTerm = new AtomicLong();
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch stopSignal = new CountDownLatch(1);
     private final Thread reader = DaemonThread.of("schism-roles", this::read);
 
     private RoleWatch(TestedSystem system, Environment environment, LongSupplier nanos, RoleLog roles) {
         this.nanos = nanos;
         this.roles = roles;
-        Optional<String> installed = system.snapshotInstalled();
+        Optional<String> installed = system.snapshotInstalledMarker();
         for (Node node : environment.nodes()) {
             environment.liveLog(node).ifPresent(log -> {
-                installed.ifPresent(words -> snapshots.put(node.name(), 0L));
+                installed.ifPresent(marker -> snapshots.put(node.name(), 0L));
                 tails.add(new Tail(
                         log,
                         line -> {
                             if (installed.filter(line::contains).isPresent()) {
                                 snapshots.merge(node.name(), 1L, Long::sum);
                             }
-                            return system.roleTaken(line);
+                            return system.parseRoleChange(line);
                         },
-                        (time, taken) -> {
-                            highestTerm.accumulateAndGet(taken.term(), Math::max);
-                            roles.append(node.name(), time, taken.role(), taken.term());
+                        (time, roleChange) -> {
+                            highestTerm.accumulateAndGet(roleChange.term(), Math::max);
+                            roles.append(node.name(), time, roleChange.role(), roleChange.term());
                         }));
             });
         }
@@ -92,35 +92,35 @@ public final class RoleWatch implements AutoCloseable {
         try {
             boolean last = false;
             while (!last) {
-                last = over.await(BETWEEN_LOOKS_MS, TimeUnit.MILLISECONDS);
-                look();
+                last = stopSignal.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                poll();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized void look() {
+    private synchronized void poll() {
         long now = nanos.getAsLong();
         long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-        tails.forEach(tail -> tail.look(now, wall));
+        tails.forEach(tail -> tail.poll(now, wall));
     }
 
     /** Returns the highest term logged so far, or 0 if there is none. */
     public long highestTerm() {
-        look();
+        poll();
         return highestTerm.get();
     }
 
     /** Reads the remaining lines and closes the files. Idempotent. */
     @Override
     public void close() {
-        if (over.getCount() == 0) {
+        if (stopSignal.getCount() == 0) {
             return;
         }
-        over.countDown();
+        stopSignal.countDown();
         try {
-            reader.join(PATIENCE_MS);
+            reader.join(CLOSE_TIMEOUT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -130,16 +130,16 @@ public final class RoleWatch implements AutoCloseable {
     }
 
     /** Returns the timestamp of a log line in nanoseconds since the epoch, or -1. */
-    static long stamp(String line) {
-        Matcher stamp = STAMP.matcher(line);
-        if (!stamp.find()) {
+    static long timestamp(String line) {
+        Matcher timestamp = TIMESTAMP.matcher(line);
+        if (!timestamp.find()) {
             return -1;
         }
         try {
-            String local = stamp.group(1) + "T" + stamp.group(2);
-            Instant instant = stamp.group(3) == null
+            String local = timestamp.group(1) + "T" + timestamp.group(2);
+            Instant instant = timestamp.group(3) == null
                     ? LocalDateTime.parse(local).atZone(ZoneId.systemDefault()).toInstant()
-                    : OffsetDateTime.parse(local + stamp.group(3)).toInstant();
+                    : OffsetDateTime.parse(local + timestamp.group(3)).toInstant();
             return TimeUnit.SECONDS.toNanos(instant.getEpochSecond()) + instant.getNano();
         } catch (DateTimeException e) {
             return -1;
@@ -149,13 +149,13 @@ public final class RoleWatch implements AutoCloseable {
     /** Reads the log of one node incrementally. */
     static final class Tail {
         private final Path path;
-        private final Function<String, Optional<RoleTaken>> parser;
-        private final BiConsumer<Long, RoleTaken> sink;
-        private final StringBuilder torn = new StringBuilder();
+        private final Function<String, Optional<RoleChange>> parser;
+        private final BiConsumer<Long, RoleChange> sink;
+        private final StringBuilder partialLine = new StringBuilder();
         private @Nullable FileChannel channel;
-        private long looked;
+        private long lastPoll;
 
-        Tail(Path path, Function<String, Optional<RoleTaken>> parser, BiConsumer<Long, RoleTaken> sink) {
+        Tail(Path path, Function<String, Optional<RoleChange>> parser, BiConsumer<Long, RoleChange> sink) {
             this.path = path;
             this.parser = parser;
             this.sink = sink;
@@ -167,28 +167,28 @@ public final class RoleWatch implements AutoCloseable {
          * @param now nanoseconds since the start of the run
          * @param wall the same moment, in nanoseconds since the epoch
          */
-        void look(long now, long wall) {
+        void poll(long now, long wall) {
             try {
                 FileChannel log = channel == null ? FileChannel.open(path) : channel;
                 channel = log;
-                ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MOST_BYTES, log.size() - log.position()));
+                ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MAX_READ_BYTES, log.size() - log.position()));
                 if (bytes.capacity() > 0 && log.read(bytes) > 0) {
                     // Role changes are logged in ASCII, so a multi-byte character split across reads is harmless.
-                    torn.append(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8));
-                    int end = torn.lastIndexOf("\n") + 1;
-                    torn.substring(0, end).lines().forEach(line -> read(line, wall - now, now));
-                    torn.delete(0, end);
+                    partialLine.append(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8));
+                    int end = partialLine.lastIndexOf("\n") + 1;
+                    partialLine.substring(0, end).lines().forEach(line -> read(line, wall - now, now));
+                    partialLine.delete(0, end);
                 }
             } catch (IOException gone) {
                 return; // the report can omit these role changes
             }
-            looked = now;
+            lastPoll = now;
         }
 
         private void read(String line, long epoch, long now) {
-            parser.apply(line).ifPresent(taken -> {
-                long stamp = stamp(line);
-                sink.accept(stamp < 0 ? now : Math.max(looked, Math.min(stamp - epoch, now)), taken);
+            parser.apply(line).ifPresent(roleChange -> {
+                long timestamp = timestamp(line);
+                sink.accept(timestamp < 0 ? now : Math.max(lastPoll, Math.min(timestamp - epoch, now)), roleChange);
             });
         }
 

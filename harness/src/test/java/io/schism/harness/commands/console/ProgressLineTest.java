@@ -16,10 +16,10 @@ class ProgressLineTest {
     @Test
     void beginsANewLineBelowWhatItHasRewrittenInATerminal() {
         try (ProgressLine line = new ProgressLine(new PrintWriter(written), true)) {
-            line.say("first");
+            line.println("first");
             line.show(new RunProgress(), LIMIT);
             line.show(new RunProgress(), LIMIT);
-            line.say("second");
+            line.println("second");
             line.show(new RunProgress(), LIMIT);
         }
 
@@ -28,9 +28,9 @@ class ProgressLineTest {
     }
 
     @Test
-    void writesNoControlCharactersElsewhere() {
+    void writesNoControlCharactersWithoutTerminal() {
         try (ProgressLine line = new ProgressLine(new PrintWriter(written), false)) {
-            line.say("first");
+            line.println("first");
             line.show(new RunProgress(), LIMIT);
         }
 

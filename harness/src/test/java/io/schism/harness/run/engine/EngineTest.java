@@ -98,7 +98,7 @@ class EngineTest {
     }
 
     @Test
-    void leavesTheRateToOthersWhileOneNodeRefuses() throws IOException {
+    void backsOffProcessWhoseNodeRefusesCalls() throws IOException {
         // Given five processes: the first is refused at once, the others are slow
         ScriptedWorkload workload = new ScriptedWorkload(operation -> {
             if (operation.process() == 0) {
@@ -114,7 +114,7 @@ class EngineTest {
     }
 
     @Test
-    void recordsWhateverAClientThrowsAsInfo() throws IOException {
+    void recordsUnexpectedThrowableAsInfo() throws IOException {
         // Given
         ScriptedWorkload workload = new ScriptedWorkload(operation -> {
             throw new StackOverflowError("scripted");
@@ -228,11 +228,11 @@ class EngineTest {
     void keepsTheHistoryWhenTheGeneratorFails() throws IOException {
         // Given
         ScriptedWorkload workload = new ScriptedWorkload(operation -> Outcome.ok(null));
-        Generator failing = Generators.unfold(0, (made, random) -> {
-            if (made == 10) {
+        Generator failing = Generators.unfold(0, (count, random) -> {
+            if (count == 10) {
                 throw new IllegalStateException("scripted");
             }
-            return READ.then(made + 1);
+            return READ.then(count + 1);
         });
         // When
         Run run = drive(workload, options(1), failing);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class RecorderTest {
     /** The maximum span of history that a kill may lose, in nanoseconds. */
-    private static final long LOSS = 100_000_000;
+    private static final long MAX_LOSS_NANOS = 100_000_000;
 
     @TempDir
     Path directory;
@@ -66,7 +66,7 @@ class RecorderTest {
     }
 
     @Test
-    void keepsTheLineOfAValueThatAHistoryCannotHold() throws IOException {
+    void writesOperationWhoseValueCannotBeSerialized() throws IOException {
         // Given
         Path file = directory.resolve("history.jsonl");
         try (Recorder recorder = Recorder.open(file, Clock.startingNow())) {
@@ -108,13 +108,13 @@ class RecorderTest {
     }
 
     @Test
-    void losesAtMostTheLastInstantWhenKilled() throws Exception {
+    void losesAtMost100MillisWhenKilled() throws Exception {
         // Retry, because a busy machine may starve the writer thread. A slow recorder fails every attempt.
         long lost = Long.MAX_VALUE;
-        for (int attempt = 0; attempt < 3 && lost > LOSS; attempt++) {
+        for (int attempt = 0; attempt < 3 && lost > MAX_LOSS_NANOS; attempt++) {
             lost = Math.min(lost, lostWhenKilled(directory.resolve("killed-" + attempt + ".jsonl")));
         }
-        assertThat(lost).isLessThanOrEqualTo(LOSS);
+        assertThat(lost).isLessThanOrEqualTo(MAX_LOSS_NANOS);
     }
 
     /**
@@ -145,12 +145,12 @@ class RecorderTest {
             victim.destroyForcibly();
             assertThat(victim.waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
-        long spokenOf = Long.parseLong(last.split(" ")[1]);
+        long lastReportedTime = Long.parseLong(last.split(" ")[1]);
         History history = HistoryReader.read(file, HistoryOptions.ofDefaults().withTolerateTornEnd(true))
                 .history();
         for (int at = 0; at < history.size(); at++) {
             assertThat(history.get(at).index()).isEqualTo(at);
         }
-        return Math.max(0, spokenOf - history.get(history.size() - 1).time());
+        return Math.max(0, lastReportedTime - history.get(history.size() - 1).time());
     }
 }

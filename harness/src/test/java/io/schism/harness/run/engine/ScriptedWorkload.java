@@ -8,7 +8,7 @@ import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.util.List;
@@ -31,8 +31,8 @@ final class ScriptedWorkload implements Workload {
         this.onClose = onClose;
     }
 
-    static Stores stores(int nodes) {
-        return new Stores() {
+    static SessionFactory stores(int nodes) {
+        return new SessionFactory() {
             @Override
             public int nodes() {
                 return nodes;
@@ -56,7 +56,7 @@ final class ScriptedWorkload implements Workload {
     }
 
     @Override
-    public Client open(Stores stores, int node) {
+    public Client open(SessionFactory stores, int node) {
         opened.incrementAndGet();
         return new Client() {
             @Override

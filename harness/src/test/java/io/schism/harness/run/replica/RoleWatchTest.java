@@ -2,7 +2,7 @@ package io.schism.harness.run.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.system.TestedSystem.RoleTaken;
+import io.schism.harness.system.TestedSystem.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,35 +25,35 @@ class RoleWatchTest {
     private static final long SECOND = 1_000_000_000;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void readsTheTimeOfALine() {
+    void parsesTimestampOfLogLine() {
         long expected = TimeUnit.MILLISECONDS.toNanos(
                 Instant.parse("2026-12-17T11:54:00.699Z").toEpochMilli());
         String local = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS")
                 .withZone(ZoneId.systemDefault())
                 .format(Instant.parse("2026-12-17T11:54:00.699Z"));
 
-        assertThat(RoleWatch.stamp(ETCD)).isEqualTo(expected);
-        assertThat(RoleWatch.stamp(local + " [main] INFO started")).isEqualTo(expected);
-        assertThat(RoleWatch.stamp("no time, 2026-99-99T99:99:99.999Z")).isEqualTo(-1);
+        assertThat(RoleWatch.timestamp(ETCD)).isEqualTo(expected);
+        assertThat(RoleWatch.timestamp(local + " [main] INFO started")).isEqualTo(expected);
+        assertThat(RoleWatch.timestamp("no time, 2026-99-99T99:99:99.999Z")).isEqualTo(-1);
     }
 
     @Test
-    void trustsNoClockThatIsWrong() throws IOException {
-        Path log = Files.createFile(folder.resolve("output.log"));
+    void clampsTimestampsFromSkewedClocks() throws IOException {
+        Path log = Files.createFile(directory.resolve("output.log"));
         List<Long> times = new ArrayList<>();
-        long wall = RoleWatch.stamp(ETCD);
+        long wall = RoleWatch.timestamp(ETCD);
         RoleWatch.Tail tail = new RoleWatch.Tail(
-                log, line -> Optional.of(new RoleTaken(Role.LEADER, 1)), (time, taken) -> times.add(time));
-        tail.look(SECOND, wall - SECOND);
+                log, line -> Optional.of(new RoleChange(Role.LEADER, 1)), (time, taken) -> times.add(time));
+        tail.poll(SECOND, wall - SECOND);
 
         Files.writeString(
                 log,
                 ETCD + "\n" + ETCD.replace("11:54:00", "11:59:00") + "\n" + ETCD.replace("11:54:00", "11:51:00")
                         + "\n");
-        tail.look(4 * SECOND, wall + 2 * SECOND);
+        tail.poll(4 * SECOND, wall + 2 * SECOND);
         tail.close();
 
         assertThat(times)

@@ -35,7 +35,7 @@ class SoloRunTest {
     }
 
     @Test
-    void isConvictedWhenAKilledNodeForgets() {
+    void reportsInvalidWhenKilledNodeLosesData() {
         RunOutcome outcome = run(Map.of("journal", "off"));
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);

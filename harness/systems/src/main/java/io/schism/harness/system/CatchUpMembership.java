@@ -1,6 +1,6 @@
 package io.schism.harness.system;
 
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Uninterrupted;
 import io.schism.nemesis.target.MembershipControl;
@@ -18,52 +18,52 @@ import java.util.Set;
  * @param <C> a connection to one node
  */
 public final class CatchUpMembership<C extends OperatorClient.Connection> implements MembershipControl {
-    private static final Duration LOOK = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final OperatorClient<C> operator;
-    private final Members<C> calls;
-    private final Duration patience;
+    private final MemberApi<C> api;
+    private final Duration timeout;
     private final Set<Node> joining;
     private final MemberData data;
 
     /**
      * Creates the membership control of one cluster.
      *
-     * @param patience how long a change is retried
+     * @param timeout how long a change is retried
      * @param joining nodes that join the existing cluster at their next start instead of bootstrapping one; modified by
      *     this class
      */
-    public CatchUpMembership(OperatorClient<C> operator, Members<C> calls, Duration patience, Set<Node> joining) {
+    public CatchUpMembership(OperatorClient<C> operator, MemberApi<C> api, Duration timeout, Set<Node> joining) {
         this.operator = operator;
-        this.calls = calls;
-        this.patience = patience;
+        this.api = api;
+        this.timeout = timeout;
         this.joining = joining;
         this.data = new MemberData(operator.environment().provisioning());
     }
 
     /** System-specific membership requests. */
-    public interface Members<C> {
+    public interface MemberApi<C> {
         /** Returns a one-line reason and hint if membership changes are unsupported, otherwise empty. */
-        default Optional<String> refusal() {
+        default Optional<String> unsupportedReason() {
             return Optional.empty();
         }
 
         /** Returns this node's view of the member list. */
-        List<Node> known(C node);
+        List<Node> listMembers(C node);
 
         /** Asks the leader to apply the change in one step, and blocks until it is committed. */
         void change(C leader, Change change);
 
         /** Returns whether the node responds, even if it is not a member yet. */
-        boolean runs(Node node, C connection);
+        boolean isRunning(Node node, C connection);
 
         /** Returns whether the member serves client requests. */
-        boolean serves(Node node, C connection);
+        boolean isServing(Node node, C connection);
     }
 
     /** A membership change that adds a node, removes a node, or both. */
-    public record Change(Optional<Site> joins, Optional<Node> leaves) {
-        private static Change adding(Site site) {
+    public record Change(Optional<NodeConfig> joins, Optional<Node> leaves) {
+        private static Change adding(NodeConfig site) {
             return new Change(Optional.of(site), Optional.empty());
         }
 
@@ -71,12 +71,12 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
             return new Change(Optional.empty(), Optional.of(node));
         }
 
-        private boolean made(List<Node> members) {
+        private boolean isAppliedTo(List<Node> members) {
             return joins.map(site -> members.contains(site.node())).orElse(true)
                     && !leaves.map(members::contains).orElse(false);
         }
 
-        private String words() {
+        private String describe() {
             String added = joins.map(site -> "add " + site.node()).orElse("");
             String removed = leaves.map(node -> "remove " + node).orElse("");
             return added + (added.isEmpty() || removed.isEmpty() ? "" : " and ") + removed;
@@ -84,38 +84,38 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     }
 
     @Override
-    public Optional<String> refusal() {
-        return calls.refusal().or(data::refusal);
+    public Optional<String> unsupportedReason() {
+        return api.unsupportedReason().or(data::unsupportedReason);
     }
 
     @Override
-    public Optional<String> growRefusal() {
-        return refusal().or(data::growRefusal);
+    public Optional<String> growUnsupportedReason() {
+        return unsupportedReason().or(data::growUnsupportedReason);
     }
 
     @Override
-    public Optional<String> replaceRefusal() {
-        return growRefusal();
+    public Optional<String> replaceUnsupportedReason() {
+        return growUnsupportedReason();
     }
 
     @Override
     public List<Node> members() {
-        return operator.agree("list its members", LOOK, this::known);
+        return operator.callWithQuorum("list its members", READ_TIMEOUT, this::listMembers);
     }
 
     @Override
     public Map<Node, List<Node>> views() {
-        return operator.each(this::known);
+        return operator.queryAll(this::listMembers);
     }
 
-    private List<Node> known(C node) {
-        return calls.known(node).stream().sorted().toList();
+    private List<Node> listMembers(C node) {
+        return api.listMembers(node).stream().sorted().toList();
     }
 
     @Override
     public synchronized void remove(Node node) {
         change(Change.removing(node));
-        data.released(node);
+        data.markRemoved(node);
     }
 
     @Override
@@ -132,11 +132,11 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         long bytes = data.discard(node);
         joining.add(node);
         try {
-            letIn(operator.site(node), Optional.empty());
+            admit(operator.site(node), Optional.empty());
         } finally {
             Uninterrupted.run(() -> operator.environment().processes().kill(node));
         }
-        data.settled(node);
+        data.clearRemoved(node);
         return bytes;
     }
 
@@ -147,44 +147,44 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
 
     @Override
     public synchronized Node replace(Node member) {
-        Node grown = grow(Optional.of(member));
-        data.released(member);
-        return grown;
+        Node addedNode = grow(Optional.of(member));
+        data.markRemoved(member);
+        return addedNode;
     }
 
     private Node grow(Optional<Node> leaves) {
-        Site site = data.provisioning().addNode();
+        NodeConfig site = data.provisioning().addNode();
         Node node = site.node();
         operator.add(site);
         joining.add(node);
         try {
-            letIn(site, leaves);
-            if (!operator.serves(node, connection -> calls.serves(node, connection))) {
+            admit(site, leaves);
+            if (!operator.awaitServing(node, connection -> api.isServing(node, connection))) {
                 throw new FaultException(
                         node + " was added but does not serve requests; see its log in the run directory");
             }
             return node;
         } catch (FaultException e) {
-            FaultException.undo(e, () -> {
+            FaultException.rollBack(e, () -> {
                 leaves.map(operator::site).ifPresent(back -> change(Change.adding(back)));
-                dismiss(node);
+                removeAdded(node);
             });
             throw e;
         }
     }
 
     @Override
-    public synchronized void dismiss(Node grown) {
-        change(Change.removing(grown));
-        data.provisioning().removeNode(grown);
-        joining.remove(grown);
-        operator.forget(grown);
+    public synchronized void removeAdded(Node addedNode) {
+        change(Change.removing(addedNode));
+        data.provisioning().removeNode(addedNode);
+        joining.remove(addedNode);
+        operator.forget(addedNode);
     }
 
-    private void letIn(Site site, Optional<Node> leaves) {
+    private void admit(NodeConfig site, Optional<Node> leaves) {
         Node node = site.node();
         operator.environment().processes().start(node);
-        if (!operator.serves(node, connection -> calls.runs(node, connection))) {
+        if (!operator.awaitServing(node, connection -> api.isRunning(node, connection))) {
             throw new FaultException(
                     node + " was started without data but does not respond; see its log in the run directory");
         }
@@ -192,10 +192,10 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     }
 
     private void change(Change change) {
-        var unused = operator.agree(change.words(), patience, leader -> {
+        var unused = operator.callWithQuorum(change.describe(), timeout, leader -> {
             // An earlier attempt may have succeeded even though its response was lost.
-            if (!change.made(known(leader))) {
-                calls.change(leader, change);
+            if (!change.isAppliedTo(listMembers(leader))) {
+                api.change(leader, change);
             }
             return true;
         });

@@ -23,33 +23,34 @@ public final class MemberData {
     }
 
     /** Returns a one-line reason and hint if this environment cannot delete node data, otherwise empty. */
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return provisioning.isPresent()
                 ? Optional.empty()
                 : Optional.of("this environment has no access to node data; use --env local or docker");
     }
 
     /** Returns a one-line reason and hint if this environment cannot add nodes, otherwise empty. */
-    public Optional<String> growRefusal() {
-        return refusal().or(() -> provisioning().addRefusal());
+    public Optional<String> growUnsupportedReason() {
+        return unsupportedReason().or(() -> provisioning().addUnsupportedReason());
     }
 
     /**
      * Returns the provisioning that adds nodes and manages their data.
      *
-     * @throws FaultException if {@link #refusal()} is not empty
+     * @throws FaultException if {@link #unsupportedReason()} is not empty
      */
     public Provisioning provisioning() {
-        return provisioning.orElseThrow(() -> new FaultException(refusal().orElseThrow()));
+        return provisioning.orElseThrow(
+                () -> new FaultException(unsupportedReason().orElseThrow()));
     }
 
     /** Records that the node was removed from the cluster, so its data may be deleted. */
-    public void released(Node node) {
+    public void markRemoved(Node node) {
         discarded.put(node, 0L);
     }
 
     /** Records that the node is a member again or has been removed permanently. */
-    public void settled(Node node) {
+    public void clearRemoved(Node node) {
         discarded.remove(node);
     }
 

@@ -27,58 +27,59 @@ public final class NodePoll {
      * Returns the responses in node order, omitting nodes whose query is empty or throws. Blocks until all queries have
      * finished, so each query needs its own timeout.
      */
-    public static <T> Map<Node, T> ask(List<Node> nodes, Function<Node, Optional<T>> question) {
-        return ask(nodes, question, answers -> false);
+    public static <T> Map<Node, T> query(List<Node> nodes, Function<Node, Optional<T>> request) {
+        return query(nodes, request, responses -> false);
     }
 
     /**
      * Returns the leader that most nodes report. Returns as soon as a majority agrees, so a hung node causes no delay.
      *
-     * @param named maps the responses so far to the leaders they report, one entry per response that reports a leader
+     * @param reportedLeaders maps the responses so far to the leaders they report, one entry per response that reports a leader
      */
     public static <T> Optional<Node> leader(
-            List<Node> nodes, Function<Node, Optional<T>> question, Function<Map<Node, T>, List<Node>> named) {
-        return mostNamed(named.apply(ask(nodes, question, answers -> {
-            List<Node> names = named.apply(answers);
+            List<Node> nodes, Function<Node, Optional<T>> request, Function<Map<Node, T>, List<Node>> reportedLeaders) {
+        return mostFrequent(reportedLeaders.apply(query(nodes, request, responses -> {
+            List<Node> names = reportedLeaders.apply(responses);
             return names.stream().anyMatch(name -> 2 * Collections.frequency(names, name) > nodes.size());
         })));
     }
 
-    private static <T> Map<Node, T> ask(
-            List<Node> nodes, Function<Node, Optional<T>> question, Predicate<Map<Node, T>> enough) {
-        ExecutorService askers = Executors.newFixedThreadPool(nodes.size());
+    private static <T> Map<Node, T> query(
+            List<Node> nodes, Function<Node, Optional<T>> request, Predicate<Map<Node, T>> isComplete) {
+        ExecutorService executor = Executors.newFixedThreadPool(nodes.size());
         try {
-            CompletionService<Optional<Map.Entry<Node, T>>> ended = new ExecutorCompletionService<>(askers);
+            CompletionService<Optional<Map.Entry<Node, T>>> completions = new ExecutorCompletionService<>(executor);
             for (Node node : nodes) {
-                var unused = ended.submit(() -> question.apply(node).map(answer -> Map.entry(node, answer)));
+                var unused = completions.submit(() -> request.apply(node).map(response -> Map.entry(node, response)));
             }
-            Map<Node, T> answers = new TreeMap<>(Comparator.comparingInt(nodes::indexOf));
-            for (int left = nodes.size(); left > 0 && !enough.test(answers); left--) {
-                answered(ended.take()).ifPresent(answer -> answers.put(answer.getKey(), answer.getValue()));
+            Map<Node, T> responses = new TreeMap<>(Comparator.comparingInt(nodes::indexOf));
+            for (int left = nodes.size(); left > 0 && !isComplete.test(responses); left--) {
+                resultOf(completions.take())
+                        .ifPresent(response -> responses.put(response.getKey(), response.getValue()));
             }
-            return new LinkedHashMap<>(answers);
+            return new LinkedHashMap<>(responses);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Map.of();
         } finally {
-            askers.shutdownNow();
+            executor.shutdownNow();
         }
     }
 
     /** Returns the most frequent node. Ties go to the first by name. */
-    static Optional<Node> mostNamed(Collection<Node> named) {
+    static Optional<Node> mostFrequent(Collection<Node> reportedLeaders) {
         Map<Node, Long> counts =
-                named.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+                reportedLeaders.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
         return counts.entrySet().stream()
                 .max(Map.Entry.<Node, Long>comparingByValue()
                         .thenComparing(Map.Entry.<Node, Long>comparingByKey().reversed()))
                 .map(Map.Entry::getKey);
     }
 
-    private static <T> Optional<T> answered(Future<Optional<T>> answer) throws InterruptedException {
+    private static <T> Optional<T> resultOf(Future<Optional<T>> response) throws InterruptedException {
         try {
-            return answer.get();
-        } catch (ExecutionException silent) {
+            return response.get();
+        } catch (ExecutionException e) {
             // The node is dead, paused or partitioned.
             return Optional.empty();
         }

@@ -1,7 +1,7 @@
 package io.schism.harness.system;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Node;
@@ -23,22 +23,22 @@ import java.util.stream.Stream;
  * @param <C> a connection to one node, whose calls throw {@link StoreException} on failure
  */
 public final class OperatorClient<C extends OperatorClient.Connection> {
-    private static final Duration QUESTION = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     /**
      * Exceeds a node's own timeout for a change, including catch-up of a new member, so that the node reports the
      * outcome.
      */
-    private static final Duration CHANGE = Duration.ofSeconds(8);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
 
     /** Generous, because nodes start slowly on a busy machine. The wait ends early if the node dies. */
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final Duration REST = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private final Environment environment;
     private final BiFunction<Node, Duration, C> channels;
     private final QuorumFinder<C> quorum;
-    private final Map<Node, Site> added = new ConcurrentHashMap<>();
+    private final Map<Node, NodeConfig> added = new ConcurrentHashMap<>();
 
     /**
      * Creates a client for one cluster.
@@ -67,7 +67,7 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
         Optional<Node> find(OperatorClient<C> operator, Node avoided);
 
         /** Returns the message to report when no node is found, such as {@code "no node can reach a quorum"}. */
-        String nobody();
+        String noQuorumMessage();
     }
 
     /** Returns the environment that the cluster runs in. */
@@ -76,7 +76,7 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     }
 
     /** Registers a node that was added to the cluster. */
-    public void add(Site site) {
+    public void add(NodeConfig site) {
         added.put(site.node(), site);
     }
 
@@ -86,9 +86,10 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     }
 
     /** Returns the configuration of all nodes, including added ones. */
-    public List<Site> sites() {
+    public List<NodeConfig> sites() {
         return Stream.concat(
-                        environment.sites().stream(), added.values().stream().sorted(Comparator.comparing(Site::node)))
+                        environment.nodeConfigs().stream(),
+                        added.values().stream().sorted(Comparator.comparing(NodeConfig::node)))
                 .toList();
     }
 
@@ -97,7 +98,7 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
      *
      * @throws FaultException if there is no such node
      */
-    public Site site(Node node) {
+    public NodeConfig site(Node node) {
         return sites().stream()
                 .filter(site -> site.node().equals(node))
                 .findFirst()
@@ -107,84 +108,84 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     /**
      * Sends a potentially slow request to one node.
      *
-     * @param what the action for error messages, as a verb phrase such as {@code "defragment"}
+     * @param action the action for error messages, as a verb phrase such as {@code "defragment"}
      * @throws FaultException if the request fails
      */
-    public <T> T ask(Node node, String what, Function<C, T> question) {
-        try (C channel = channels.apply(node, CHANGE)) {
-            return question.apply(channel);
+    public <T> T call(Node node, String action, Function<C, T> request) {
+        try (C channel = channels.apply(node, CHANGE_TIMEOUT)) {
+            return request.apply(channel);
         } catch (StoreException e) {
-            throw new FaultException(node + " failed to " + what + ": " + e.getMessage(), e);
+            throw new FaultException(node + " failed to " + action + ": " + e.getMessage(), e);
         }
     }
 
-    /** Calls {@link #agree(String, Node, Duration, Function)} with no node to avoid. */
-    public <T> T agree(String what, Duration patience, Function<C, T> question) {
-        return agree(what, Node.CLIENTS, patience, question);
+    /** Calls {@link #callWithQuorum(String, Node, Duration, Function)} with no node to avoid. */
+    public <T> T callWithQuorum(String action, Duration timeout, Function<C, T> request) {
+        return callWithQuorum(action, Node.CLIENTS, timeout, request);
     }
 
     /**
      * Sends a request to a node that can reach a quorum, retrying until it succeeds. The request must be idempotent,
      * because a response can be lost.
      *
-     * @param what the action for error messages, as a verb phrase such as {@code "remove n2"}
+     * @param action the action for error messages, as a verb phrase such as {@code "remove n2"}
      * @param avoided used only if no other node qualifies
      * @throws FaultException if the request does not succeed within the timeout
      */
-    public <T> T agree(String what, Node avoided, Duration patience, Function<C, T> question) {
-        long end = System.nanoTime() + patience.toNanos();
+    public <T> T callWithQuorum(String action, Node avoided, Duration timeout, Function<C, T> request) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (true) {
-            String why = quorum.nobody();
-            Optional<Node> able = quorum.find(this, avoided);
-            if (able.isPresent()) {
-                try (C channel = channels.apply(able.get(), CHANGE)) {
-                    return question.apply(channel);
+            String lastError = quorum.noQuorumMessage();
+            Optional<Node> target = quorum.find(this, avoided);
+            if (target.isPresent()) {
+                try (C channel = channels.apply(target.get(), CHANGE_TIMEOUT)) {
+                    return request.apply(channel);
                 } catch (StoreException e) {
-                    why = able.get() + " returned " + e.getMessage();
+                    lastError = target.get() + " returned " + e.getMessage();
                 }
             }
             if (System.nanoTime() > end) {
                 throw new FaultException(
-                        "the cluster failed to " + what + " within " + patience.toSeconds() + " s: " + why);
+                        "the cluster failed to " + action + " within " + timeout.toSeconds() + " s: " + lastError);
             }
-            rest("to " + what);
+            sleepBeforeRetry("to " + action);
         }
     }
 
     /** Sends a quick, node-local request to all nodes and returns the responses of those that succeeded. */
-    public <T> Map<Node, T> each(Function<C, T> question) {
-        return NodePoll.ask(sites().stream().map(Site::node).toList(), node -> answer(node, question));
+    public <T> Map<Node, T> queryAll(Function<C, T> request) {
+        return NodePoll.query(sites().stream().map(NodeConfig::node).toList(), node -> query(node, request));
     }
 
     /** Sends a quick, node-local request to one node. Returns empty if it fails. */
-    public <T> Optional<T> answer(Node node, Function<C, T> question) {
-        return answer(node, QUESTION, question);
+    public <T> Optional<T> query(Node node, Function<C, T> request) {
+        return query(node, QUERY_TIMEOUT, request);
     }
 
     /** Sends a node-local request with the given timeout. Returns empty if it fails. */
-    public <T> Optional<T> answer(Node node, Duration deadline, Function<C, T> question) {
+    public <T> Optional<T> query(Node node, Duration deadline, Function<C, T> request) {
         try (C channel = channels.apply(node, deadline)) {
-            return Optional.of(question.apply(channel));
-        } catch (StoreException silent) {
+            return Optional.of(request.apply(channel));
+        } catch (StoreException e) {
             return Optional.empty(); // dead, paused, partitioned, starting, or not yet a member
         }
     }
 
     /** Polls a starting node until the check returns true. Returns false if the node dies or a minute passes. */
-    public boolean serves(Node node, Function<C, Boolean> question) {
-        long end = System.nanoTime() + START.toNanos();
-        while (!answer(node, question).orElse(false)) {
+    public boolean awaitServing(Node node, Function<C, Boolean> request) {
+        long end = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (!query(node, request).orElse(false)) {
             if (environment.processes().state(node) == State.DEAD || System.nanoTime() > end) {
                 return false;
             }
-            rest("for " + node);
+            sleepBeforeRetry("for " + node);
         }
         return true;
     }
 
-    private static void rest(String what) {
-        if (!Polling.sleep(REST)) {
-            throw new FaultException("interrupted while waiting " + what);
+    private static void sleepBeforeRetry(String action) {
+        if (!Polling.sleep(RETRY_INTERVAL)) {
+            throw new FaultException("interrupted while waiting " + action);
         }
     }
 }

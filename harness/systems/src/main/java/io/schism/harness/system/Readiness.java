@@ -19,9 +19,9 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits for a cluster to become ready. */
 public final class Readiness {
-    private static final Duration ONE_QUESTION = Duration.ofSeconds(1);
-    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(50);
-    private static final int LINES = 15;
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final int LOG_TAIL_LINES = 15;
 
     private Readiness() {}
 
@@ -34,26 +34,26 @@ public final class Readiness {
      */
     public static Node await(Environment environment, TestedSystem system, Duration deadline) {
         long end = System.nanoTime() + deadline.toNanos();
-        Deaths deaths = new Deaths(environment.processes(), ONE_QUESTION);
+        DeadNodeDetector detector = new DeadNodeDetector(environment.processes(), PROBE_TIMEOUT);
         while (true) {
-            Map<Node, Boolean> healthy = NodePoll.ask(
+            Map<Node, Boolean> healthy = NodePoll.query(
                     environment.nodes(),
-                    node -> Optional.of(system.healthy(environment, node, ONE_QUESTION))
+                    node -> Optional.of(system.healthy(environment, node, PROBE_TIMEOUT))
                             .filter(yes -> yes));
             boolean all = healthy.size() == environment.nodes().size();
-            Optional<Node> leader = all ? system.leader(environment, ONE_QUESTION) : Optional.empty();
+            Optional<Node> leader = all ? system.leader(environment, PROBE_TIMEOUT) : Optional.empty();
             if (leader.isPresent()) {
                 return leader.get();
             }
             List<Node> missing = environment.nodes().stream()
                     .filter(node -> !healthy.containsKey(node))
                     .toList();
-            missing.forEach(node -> giveUpIfHopeless(environment, system, node));
-            Optional<Node> dead = deaths.first(missing);
+            missing.forEach(node -> failOnFatalError(environment, system, node));
+            Optional<Node> dead = detector.first(missing);
             if (dead.isPresent()) {
-                giveUpIfHopeless(environment, system, dead.get());
+                failOnFatalError(environment, system, dead.get());
                 throw new EnvironmentException(dead.get() + " exited before " + system.name()
-                        + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LINES));
+                        + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LOG_TAIL_LINES));
             }
             if (System.nanoTime() > end) {
                 throw notReady(environment, system, deadline, missing);
@@ -62,10 +62,10 @@ public final class Readiness {
         }
     }
 
-    private static void giveUpIfHopeless(Environment environment, TestedSystem system, Node node) {
-        system.hopeless(node).ifPresent(why -> {
-            String log = environment.logTail(node, LINES);
-            throw new EnvironmentException(log.isBlank() ? why : why + "\nlast lines of its log:\n" + log);
+    private static void failOnFatalError(Environment environment, TestedSystem system, Node node) {
+        system.fatalError(node).ifPresent(reason -> {
+            String log = environment.logTail(node, LOG_TAIL_LINES);
+            throw new EnvironmentException(log.isBlank() ? reason : reason + "\nlast lines of its log:\n" + log);
         });
     }
 
@@ -79,11 +79,11 @@ public final class Readiness {
         return new EnvironmentException(
                 system.name() + " is not ready after " + deadline.toSeconds() + " s: no response from "
                         + String.join(", ", missing.stream().map(Node::name).toList()) + "\nlast lines of " + first
-                        + "'s log:\n" + environment.logTail(first, LINES));
+                        + "'s log:\n" + environment.logTail(first, LOG_TAIL_LINES));
     }
 
     private static void pause() {
-        if (!Polling.sleep(BETWEEN_QUESTIONS)) {
+        if (!Polling.sleep(POLL_INTERVAL)) {
             throw new EnvironmentException("interrupted while waiting for the nodes");
         }
     }
@@ -92,20 +92,20 @@ public final class Readiness {
      * Detects dead nodes in an environment that may hang, such as an unresponsive Docker engine. A node whose state is
      * unknown is not considered dead. At most one query per node is in flight. Not thread-safe.
      */
-    private static final class Deaths {
+    private static final class DeadNodeDetector {
         private final ProcessControl processes;
         private final Duration limit;
-        private final Map<Node, CompletableFuture<State>> open = new HashMap<>();
+        private final Map<Node, CompletableFuture<State>> pendingQueries = new HashMap<>();
 
         /** Creates a detector that waits at most {@code limit} in total for each round of queries. */
-        Deaths(ProcessControl processes, Duration limit) {
+        DeadNodeDetector(ProcessControl processes, Duration limit) {
             this.processes = processes;
             this.limit = limit;
         }
 
         /** Returns the first of these nodes that is known to be dead. */
         Optional<Node> first(List<Node> nodes) {
-            nodes.forEach(node -> open.computeIfAbsent(node, this::ask));
+            nodes.forEach(node -> pendingQueries.computeIfAbsent(node, this::queryState));
             long end = System.nanoTime() + limit.toNanos();
             Optional<Node> dead = Optional.empty();
             for (Node node : nodes) {
@@ -117,28 +117,28 @@ public final class Readiness {
             return dead;
         }
 
-        private CompletableFuture<State> ask(Node node) {
-            CompletableFuture<State> answer = new CompletableFuture<>();
+        private CompletableFuture<State> queryState(Node node) {
+            CompletableFuture<State> future = new CompletableFuture<>();
             DaemonThread.start("state of " + node, () -> {
                 try {
-                    answer.complete(processes.state(node));
+                    future.complete(processes.state(node));
                 } catch (RuntimeException | Error e) {
-                    answer.completeExceptionally(e); // a failed query does not mean that the node is dead
+                    future.completeExceptionally(e); // a failed query does not mean that the node is dead
                 }
             });
-            return answer;
+            return future;
         }
 
         private Optional<State> awaitState(Node node, long nanos) {
-            CompletableFuture<State> answer = open.getOrDefault(node, new CompletableFuture<>());
+            CompletableFuture<State> future = pendingQueries.getOrDefault(node, new CompletableFuture<>());
             try {
-                State state = answer.get(Math.max(nanos, 1), TimeUnit.NANOSECONDS);
-                open.remove(node);
+                State state = future.get(Math.max(nanos, 1), TimeUnit.NANOSECONDS);
+                pendingQueries.remove(node);
                 return Optional.of(state);
-            } catch (TimeoutException silent) {
+            } catch (TimeoutException e) {
                 return Optional.empty();
-            } catch (ExecutionException refused) {
-                open.remove(node);
+            } catch (ExecutionException e) {
+                pendingQueries.remove(node);
                 return Optional.empty();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

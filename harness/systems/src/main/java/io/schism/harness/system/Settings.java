@@ -19,16 +19,16 @@ public final class Settings {
      *
      * @throws IllegalArgumentException if a key is unknown or a value is invalid; the message is one line with a hint
      */
-    public static Settings of(List<Parameter<?>> known, Map<String, String> given) {
-        List<String> names = known.stream().<String>map(Parameter::name).toList();
-        for (String name : given.keySet()) {
+    public static Settings of(List<Parameter<?>> declared, Map<String, String> overrides) {
+        List<String> names = declared.stream().<String>map(Parameter::name).toList();
+        for (String name : overrides.keySet()) {
             if (!names.contains(name)) {
                 throw unknown(name, names);
             }
         }
         Settings settings = new Settings();
-        for (Parameter<?> setting : known) {
-            String text = given.getOrDefault(setting.name(), setting.usual());
+        for (Parameter<?> setting : declared) {
+            String text = overrides.getOrDefault(setting.name(), setting.defaultValue());
             if (!setting.accepts(text)) {
                 throw new IllegalArgumentException(
                         "--set " + setting.name() + "=" + text + " is not allowed; it takes " + setting.range());
@@ -55,10 +55,10 @@ public final class Settings {
         return Collections.unmodifiableMap(texts);
     }
 
-    private static IllegalArgumentException unknown(String written, List<String> names) {
-        String mend = Spelling.nearest(written, names)
+    private static IllegalArgumentException unknown(String name, List<String> names) {
+        String hint = Spelling.nearest(name, names)
                 .map(nearest -> "did you mean " + nearest + "? Available settings: " + String.join(", ", names))
                 .orElse("this system has no settings");
-        return new IllegalArgumentException("--set " + written + " is not a setting; " + mend);
+        return new IllegalArgumentException("--set " + name + " is not a setting; " + hint);
     }
 }

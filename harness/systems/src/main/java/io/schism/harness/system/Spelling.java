@@ -12,34 +12,34 @@ public final class Spelling {
      * Returns a suffix for an "unknown name" error: the closest match, if there is a plausible one, and all valid
      * names.
      */
-    public static String choice(String written, Collection<String> names) {
+    public static String hint(String input, Collection<String> names) {
         String all = String.join(", ", names);
-        return nearest(written, names)
-                .filter(name -> edits(written, name) <= 1 + written.length() / 3)
+        return nearest(input, names)
+                .filter(name -> editDistance(input, name) <= 1 + input.length() / 3)
                 .map(name -> "; did you mean " + name + "? Choose one of " + all)
                 .orElse("; choose one of " + all);
     }
 
     /** Returns the name with the smallest edit distance, or empty if there are no names. */
-    static Optional<String> nearest(String written, Collection<String> names) {
-        return names.stream().min(Comparator.comparingInt(name -> edits(written, name)));
+    static Optional<String> nearest(String input, Collection<String> names) {
+        return names.stream().min(Comparator.comparingInt(name -> editDistance(input, name)));
     }
 
     /** Returns the Levenshtein distance, computed with the two-row Wagner-Fischer algorithm. */
-    static int edits(String left, String right) {
-        int[] above = new int[right.length() + 1];
+    static int editDistance(String left, String right) {
+        int[] previousRow = new int[right.length() + 1];
         for (int j = 0; j <= right.length(); j++) {
-            above[j] = j;
+            previousRow[j] = j;
         }
         for (int i = 1; i <= left.length(); i++) {
             int[] row = new int[right.length() + 1];
             row[0] = i;
             for (int j = 1; j <= right.length(); j++) {
-                int replaced = above[j - 1] + (left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1);
-                row[j] = Math.min(replaced, Math.min(above[j], row[j - 1]) + 1);
+                int replaced = previousRow[j - 1] + (left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1);
+                row[j] = Math.min(replaced, Math.min(previousRow[j], row[j - 1]) + 1);
             }
-            above = row;
+            previousRow = row;
         }
-        return above[right.length()];
+        return previousRow[right.length()];
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * @param containers whether nodes run in containers
  * @param image the container image of the nodes, if the user specified one
  * @param versionsChange whether a fault of this run upgrades or downgrades nodes
- * @param narrator receives one-line progress messages about slow steps
+ * @param progress receives one-line progress messages about slow steps
  */
 public record SystemOptions(
         Map<String, String> settings,
@@ -24,7 +24,7 @@ public record SystemOptions(
         boolean containers,
         Optional<String> image,
         boolean versionsChange,
-        Consumer<String> narrator) {
+        Consumer<String> progress) {
     public SystemOptions {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
     }
@@ -35,8 +35,8 @@ public record SystemOptions(
             Optional<String> program,
             boolean containers,
             Optional<String> image,
-            Consumer<String> narrator) {
-        this(settings, program, "", containers, image, false, narrator);
+            Consumer<String> progress) {
+        this(settings, program, "", containers, image, false, progress);
     }
 
     /** Returns options for local nodes with the given settings and optional binary. */

@@ -1,9 +1,9 @@
 package io.schism.harness.system;
 
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Finding;
-import io.schism.harness.environment.docker.image.Recipe;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
@@ -57,29 +57,30 @@ public interface SystemType {
      *
      * @throws IllegalArgumentException if there is none; the message lists the supported workloads
      */
-    default SessionWorkload workload(String wanted) {
+    default SessionWorkload workload(String workloadName) {
         return workloads().stream()
-                .filter(workload -> workload.name().equals(wanted))
+                .filter(workload -> workload.name().equals(workloadName))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("workload (" + wanted + ") is not known for --system "
+                .orElseThrow(() -> new IllegalArgumentException("workload (" + workloadName
+                        + ") is not known for --system "
                         + name()
-                        + Spelling.choice(
-                                wanted,
+                        + Spelling.hint(
+                                workloadName,
                                 workloads().stream().map(SessionWorkload::name).toList())));
     }
 
     /** Returns the number in the first node's name. By default, nodes are named {@code n1}, {@code n2}, and so on. */
-    default int firstNode() {
+    default int firstNodeNumber() {
         return 1;
     }
 
     /** Returns the default number of nodes. */
-    default int usualNodes() {
+    default int defaultNodeCount() {
         return 5;
     }
 
     /**
-     * Returns whether the system starts its own nodes. If so, it always has {@link #usualNodes} nodes, and options that
+     * Returns whether the system starts its own nodes. If so, it always has {@link #defaultNodeCount} nodes, and options that
      * set the environment or the node count are rejected.
      */
     default boolean startsOwnNodes() {
@@ -87,7 +88,7 @@ public interface SystemType {
     }
 
     /** Returns the default faults, in the syntax of {@code --faults}. */
-    default String usualFaults() {
+    default String defaultFaults() {
         return "partition,kill,pause";
     }
 
@@ -95,41 +96,41 @@ public interface SystemType {
      * Returns settings under which a node that is down for a few seconds needs a snapshot to catch up. Runs with
      * targeted faults apply them.
      */
-    default Map<String, String> frequentSnapshots() {
+    default Map<String, String> frequentSnapshotSettings() {
         return Map.of();
     }
 
     /**
      * Returns settings that enable the system's internal assertions without false alarms. Some nightly runs apply them.
      */
-    default Map<String, String> selfChecks() {
+    default Map<String, String> selfCheckSettings() {
         return Map.of();
     }
 
     /**
      * Returns the fault variants that are injected only when requested by name, such as {@code partition:client-node}.
      */
-    default Set<String> faultsOnlyNamed() {
+    default Set<String> optInFaults() {
         return Set.of();
     }
 
     /** Returns the default request timeout for this workload. */
-    default Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
-        return workload.usualCallTimeout();
+    default Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
+        return workload.defaultCallTimeout();
     }
 
     /** Returns the default number of client processes per node for this workload. */
-    default int usualProcesses(Workload workload) {
-        return workload.usualProcesses();
+    default int defaultProcessesPerNode(Workload workload) {
+        return workload.defaultProcessesPerNode();
     }
 
     /** Returns the shape of the transactions that clients generate under these settings. */
     default TransactionShape transactions(Map<String, String> settings) {
-        return TransactionShape.USUAL;
+        return TransactionShape.DEFAULT;
     }
 
     /** Returns the consistency model to check under these settings. Defaults to the strictest. */
-    default CheckerOptions promise(Map<String, String> settings) {
+    default CheckerOptions guarantees(Map<String, String> settings) {
         return CheckerOptions.ofDefaults();
     }
 
@@ -142,7 +143,7 @@ public interface SystemType {
      * Returns a one-line reason if this binary or version is unsupported. Empty if it is supported, or if
      * {@link #create} reports the problem.
      */
-    default Optional<String> refusal(String program) {
+    default Optional<String> unsupportedReason(String program) {
         return Optional.empty();
     }
 
@@ -160,11 +161,11 @@ public interface SystemType {
     }
 
     /**
-     * Returns the {@link TestedSystem#abilities capabilities} under default settings. Must work even if the binary is
+     * Returns the {@link TestedSystem#capabilities capabilities} under default settings. Must work even if the binary is
      * not installed.
      */
-    default Set<Class<?>> abilities() {
-        return create().abilities();
+    default Set<Class<?>> capabilities() {
+        return create().capabilities();
     }
 
     /**
@@ -172,13 +173,14 @@ public interface SystemType {
      *
      * @param program see {@link SystemOptions#program}
      */
-    default List<Finding> findings(Optional<String> program) {
+    default List<DoctorCheck> doctorChecks(Optional<String> program) {
         try {
             Map<String, String> description =
                     create(SystemOptions.local(Map.of(), program)).description();
-            return List.of(new Finding(name(), true, description.get("software") + " " + description.get("version")));
+            return List.of(
+                    new DoctorCheck(name(), true, description.get("software") + " " + description.get("version")));
         } catch (EnvironmentException missing) {
-            return List.of(new Finding(name(), false, String.valueOf(missing.getMessage())));
+            return List.of(new DoctorCheck(name(), false, String.valueOf(missing.getMessage())));
         }
     }
 
@@ -191,7 +193,7 @@ public interface SystemType {
     }
 
     /** Returns the local binaries to copy into the harness image, keyed by their path in the image. */
-    default Map<String, Path> forHarnessImage() {
+    default Map<String, Path> harnessImageBinaries() {
         return Map.of();
     }
 
@@ -199,9 +201,9 @@ public interface SystemType {
      * Returns the images that {@code ./schism images} builds for this system.
      *
      * @param programs the binaries to build images for, see {@link SystemOptions#program}; empty for all installed ones
-     * @param narrator receives a message for each image that cannot be built
+     * @param progress receives a message for each image that cannot be built
      */
-    default List<Recipe> images(List<String> programs, Consumer<String> narrator) {
+    default List<ImageSpec> images(List<String> programs, Consumer<String> progress) {
         return List.of();
     }
 }

@@ -4,7 +4,7 @@ import io.schism.checkers.Checker;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Launcher;
-import io.schism.harness.environment.docker.image.Recipe;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.MembershipControl;
@@ -13,9 +13,9 @@ import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
 import io.schism.nemesis.target.UpgradeControl;
 import io.schism.results.RoleChange.Role;
-import io.schism.workloads.client.PositionedStore;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public interface TestedSystem extends Launcher {
      */
     Map<String, String> description();
 
-    /** Returns a prebuilt container image for the nodes. If empty, an image is built from {@link #recipe}. */
+    /** Returns a prebuilt container image for the nodes. If empty, an image is built from {@link #imageSpec}. */
     default Optional<String> image() {
         return Optional.empty();
     }
@@ -46,13 +46,13 @@ public interface TestedSystem extends Launcher {
      * @param program the binary to include, as named by {@link #launch}; empty for the one that nodes start with
      * @throws EnvironmentException if the image cannot be built on this machine
      */
-    default Recipe recipe(Optional<String> program) {
+    default ImageSpec imageSpec(Optional<String> program) {
         throw new EnvironmentException(
                 name() + " does not define an image for its nodes; use --env local, or --env docker with --image");
     }
 
     /** Returns a one-line reason if faults must not change the nodes' monotonic clock, otherwise empty. */
-    default Optional<String> monotonicRefusal() {
+    default Optional<String> monotonicClockUnsupportedReason() {
         return Optional.empty();
     }
 
@@ -74,14 +74,14 @@ public interface TestedSystem extends Launcher {
     /**
      * Returns how many plain TCP peer ports each node opens; 0 for most systems.
      *
-     * @see io.schism.harness.environment.Site#peerPorts
+     * @see io.schism.harness.environment.NodeConfig#peerPorts
      */
     default int peerPorts() {
         return 0;
     }
 
     /** Returns the leader that most nodes report within the timeout, or empty if none does. */
-    Optional<Node> leader(Environment environment, Duration deadline);
+    Optional<Node> leader(Environment environment, Duration timeout);
 
     /**
      * Returns whether nodes report their leader. If not, {@link #leader} is only a guess for faults that target the
@@ -92,23 +92,23 @@ public interface TestedSystem extends Launcher {
     }
 
     /** Parses a line of a node's log and returns the role change that it reports, if any. */
-    default Optional<RoleTaken> roleTaken(String logLine) {
+    default Optional<RoleChange> parseRoleChange(String logLine) {
         return Optional.empty();
     }
 
     /** Returns the text that a node logs after installing a snapshot from the leader. Empty if it logs none. */
-    default Optional<String> snapshotInstalled() {
+    default Optional<String> snapshotInstalledMarker() {
         return Optional.empty();
     }
 
     /** A node's transition to a role in a term. */
-    record RoleTaken(Role role, long term) {}
+    record RoleChange(Role role, long term) {}
 
     /** Returns whether the node responds as a healthy member within the timeout. */
-    boolean healthy(Environment environment, Node node, Duration deadline);
+    boolean healthy(Environment environment, Node node, Duration timeout);
 
     /** Returns a one-line reason if an unhealthy node can never recover, otherwise empty. */
-    default Optional<String> hopeless(Node node) {
+    default Optional<String> fatalError(Node node) {
         return Optional.empty();
     }
 
@@ -123,13 +123,13 @@ public interface TestedSystem extends Launcher {
      *
      * @param nanos the current history time, in nanoseconds
      */
-    default void historyBegins(long nanos) {}
+    default void onHistoryStart(long nanos) {}
 
     /**
      * Releases the system's resources and returns checkers to run in addition to the workload's. Called once, after all
      * nodes have stopped.
      */
-    default List<Checker> conclude() {
+    default List<Checker> finish() {
         return List.of();
     }
 
@@ -159,15 +159,15 @@ public interface TestedSystem extends Launcher {
     }
 
     /** Returns the capability interfaces that sessions offer, such as {@link io.schism.workloads.client.Leases}. */
-    Set<Class<?>> abilities();
+    Set<Class<?>> capabilities();
 
     /**
      * Opens a session to the node at this address. Succeeds even if the node is down; its calls fail instead. Systems
-     * whose nodes have no addresses override {@link #stores} instead.
+     * whose nodes have no addresses override {@link #sessionFactory} instead.
      *
-     * @param callDeadline timeout of each call
+     * @param callTimeout timeout of each call
      */
-    default Session session(InetSocketAddress address, Duration callDeadline) {
+    default Session session(InetSocketAddress address, Duration callTimeout) {
         throw new IllegalStateException(
                 name() + " cannot open a session by address; its clients locate the nodes themselves");
     }
@@ -177,23 +177,23 @@ public interface TestedSystem extends Launcher {
      *
      * @see io.schism.workloads.client.Replica
      */
-    default Session look(Environment environment, Node node, Duration callDeadline) {
-        return session(environment.clientAddress(node), callDeadline);
+    default Session inspect(Environment environment, Node node, Duration callTimeout) {
+        return session(environment.clientAddress(node), callTimeout);
     }
 
-    /** Returns the optional {@link PositionedStore} features that clients may use. */
-    default Set<PositionedStore.Extra> extras() {
+    /** Returns the optional {@link RevisionedStore} features that clients may use. */
+    default Set<RevisionedStore.Feature> extras() {
         return Set.of();
     }
 
     /**
      * Returns the session factory for the clients of a run.
      *
-     * @param callDeadline timeout of each call
+     * @param callTimeout timeout of each call
      */
-    default Stores stores(Environment environment, Duration callDeadline) {
-        return new PinnedStores<>(
+    default SessionFactory sessionFactory(Environment environment, Duration callTimeout) {
+        return new PinnedSessionFactory<>(
                 environment.nodes().stream().map(environment::clientAddress).toList(),
-                address -> session(address, callDeadline));
+                address -> session(address, callTimeout));
     }
 }

@@ -17,14 +17,14 @@ class NodePollTest {
     private static final Node N3 = new Node("n3");
 
     @Test
-    void countsWhoIsNamedMostAndOfEqualsTheFirst() {
-        assertThat(NodePoll.mostNamed(List.of(N2, N1, N2))).contains(N2);
-        assertThat(NodePoll.mostNamed(List.of(N3, N1))).contains(N1);
-        assertThat(NodePoll.mostNamed(List.of())).isEmpty();
+    void picksMostFrequentNodeAndBreaksTiesByName() {
+        assertThat(NodePoll.mostFrequent(List.of(N2, N1, N2))).contains(N2);
+        assertThat(NodePoll.mostFrequent(List.of(N3, N1))).contains(N1);
+        assertThat(NodePoll.mostFrequent(List.of())).isEmpty();
     }
 
     @Test
-    void aNodeThatHangsDoesNotDelayTheLeaderOfAMajority() {
+    void returnsMajorityLeaderWhenOneNodeHangs() {
         Semaphore never = new Semaphore(0);
         try {
             assertThat(NodePoll.leader(
@@ -35,7 +35,7 @@ class NodePollTest {
                                 }
                                 return Optional.of(N1);
                             },
-                            answers -> List.copyOf(answers.values())))
+                            responses -> List.copyOf(responses.values())))
                     .contains(N1);
         } finally {
             never.release();
@@ -43,24 +43,24 @@ class NodePollTest {
     }
 
     @Test
-    void anOldLeaderThatAnswersFirstIsOutvoted() {
-        CompletableFuture<Node> afterTheOldOne = new CompletableFuture<>();
+    void outvotesStaleLeaderThatRespondsFirst() {
+        CompletableFuture<Node> majorityView = new CompletableFuture<>();
 
         assertThat(NodePoll.leader(
                         List.of(N1, N2, N3),
-                        node -> Optional.of(node.equals(N1) ? N1 : afterTheOldOne.join()),
-                        answers -> {
-                            if (answers.containsKey(N1)) {
-                                afterTheOldOne.complete(N2);
+                        node -> Optional.of(node.equals(N1) ? N1 : majorityView.join()),
+                        responses -> {
+                            if (responses.containsKey(N1)) {
+                                majorityView.complete(N2);
                             }
-                            return List.copyOf(answers.values());
+                            return List.copyOf(responses.values());
                         }))
                 .contains(N2);
     }
 
     @Test
-    void aNodeThatThrowsOrIsSilentHasSaidNothing() {
-        assertThat(NodePoll.ask(List.of(N1, N2, N3), node -> {
+    void omitsNodesThatThrowOrDoNotRespond() {
+        assertThat(NodePoll.query(List.of(N1, N2, N3), node -> {
                     if (node.equals(N1)) {
                         throw new IllegalStateException("down");
                     }

@@ -15,7 +15,7 @@ import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,11 +34,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class OperatorContract {
     /** Timeout for calls that must succeed, even on a busy machine. */
-    private static final Duration CALL = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     /** Timeout for calls that may get no response. */
-    private static final Duration QUESTION = Duration.ofSeconds(3);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration START = SharedCluster.READY;
+    private static final Duration START_TIMEOUT = SharedCluster.READY_TIMEOUT;
 
     @RegisterExtension
     @SuppressWarnings("this-escape") // the cluster calls back only when the first test starts
@@ -46,7 +46,7 @@ public abstract class OperatorContract {
 
     protected Environment environment;
     protected TestedSystem system;
-    protected Stores stores;
+    protected SessionFactory stores;
     protected MembershipControl membership;
     protected AdminControl admin;
 
@@ -55,10 +55,10 @@ public abstract class OperatorContract {
     protected abstract Environment environment(Path directory);
 
     @BeforeEach
-    void look() {
+    void setUp() {
         environment = cluster.environment();
         system = cluster.system();
-        stores = system.stores(environment, CALL);
+        stores = system.sessionFactory(environment, CALL_TIMEOUT);
         membership = system.membership(environment).orElseThrow();
         admin = system.admin(environment).orElseThrow();
     }
@@ -91,27 +91,27 @@ public abstract class OperatorContract {
     }
 
     @Test
-    void growsByANodeThatCatchesUpAndDismissesIt() {
+    void addsNodeThatCatchesUpAndRemovesIt() {
         put("before", "1");
 
-        Node grown = membership.grow();
+        Node addedNode = membership.grow();
 
-        assertThat(grown).isNotIn(environment.nodes());
-        assertThat(membership.members()).hasSize(4).contains(grown);
-        assertThat(system.healthy(environment, grown, CALL)).isTrue();
-        try (Session session = system.session(environment.clientAddress(grown), CALL)) {
-            assertThat(session.ability(KeyValue.class).orElseThrow().get("before"))
+        assertThat(addedNode).isNotIn(environment.nodes());
+        assertThat(membership.members()).hasSize(4).contains(addedNode);
+        assertThat(system.healthy(environment, addedNode, CALL_TIMEOUT)).isTrue();
+        try (Session session = system.session(environment.clientAddress(addedNode), CALL_TIMEOUT)) {
+            assertThat(session.capability(KeyValue.class).orElseThrow().get("before"))
                     .map(Versioned::value)
                     .contains("1");
         }
-        membership.dismiss(grown);
-        assertThat(environment.processes().state(grown)).isEqualTo(State.DEAD);
+        membership.removeAdded(addedNode);
+        assertThat(environment.processes().state(addedNode)).isEqualTo(State.DEAD);
         assertThat(membership.members()).isEqualTo(environment.nodes());
         cluster.awaitReady();
     }
 
     /** Checks that a member cannot be removed without a quorum. Slow, so only one subclass runs it. */
-    protected final void seesNothingChangedWithoutAMajority() {
+    protected final void assertMembershipUnchangedWithoutQuorum() {
         Node leader = cluster.awaitReady();
         List<Node> others = environment.nodes().stream()
                 .filter(node -> !node.equals(leader))
@@ -129,14 +129,14 @@ public abstract class OperatorContract {
     }
 
     @Test
-    void handsLeadershipOver() {
+    void transfersLeadership() {
         Node before = cluster.awaitReady();
         Node next = environment.nodes().stream()
                 .filter(node -> !node.equals(before))
                 .findFirst()
                 .orElseThrow();
 
-        Await.until(next + " leads", START, () -> {
+        Await.until(next + " leads", START_TIMEOUT, () -> {
             // Ratis updates a follower's match index only from responses to new entries. If the last response was lost,
             // an idle leader never considers that follower up to date.
             put("busy", "1");
@@ -145,22 +145,22 @@ public abstract class OperatorContract {
             } catch (FaultException refused) {
                 // On a busy machine the election can fail, and another node may lead for a while.
             }
-            return system.leader(environment, QUESTION).filter(next::equals);
+            return system.leader(environment, PROBE_TIMEOUT).filter(next::equals);
         });
         assertThatThrownBy(() -> admin.transferLeadership(next)).hasMessageContaining("is already the leader");
     }
 
     @Test
-    void doesWhatItDoesNotRefuse() {
+    void performsEverySupportedAction() {
         cluster.awaitReady();
         for (int i = 0; i < 20; i++) {
             put("old", "v" + i);
         }
         for (Action action : Action.values()) {
-            Optional<String> refusal = admin.refusal(action);
+            Optional<String> refusal = admin.unsupportedReason(action);
             for (Node node : environment.nodes()) {
                 if (refusal.isEmpty()) {
-                    assertThat(admin.perform(action, node)).matches(answer(action));
+                    assertThat(admin.perform(action, node)).matches(expectedResultPattern(action));
                 }
             }
         }
@@ -168,17 +168,17 @@ public abstract class OperatorContract {
     }
 
     /** Returns a regular expression for the expected result of the action. */
-    protected abstract String answer(Action action);
+    protected abstract String expectedResultPattern(Action action);
 
     private void put(String key, String value) {
-        SystemContract.succeeds("a put", START, () -> {
-            try (Session session = stores.open(someoneAlive())) {
-                return session.ability(KeyValue.class).orElseThrow().put(key, value);
+        SystemContract.retryUntilSuccess("a put", START_TIMEOUT, () -> {
+            try (Session session = stores.open(runningNodeIndex())) {
+                return session.capability(KeyValue.class).orElseThrow().put(key, value);
             }
         });
     }
 
-    private int someoneAlive() {
+    private int runningNodeIndex() {
         return environment.nodes().stream()
                 .filter(node -> environment.processes().state(node) == State.RUNNING)
                 .findFirst()
@@ -187,9 +187,9 @@ public abstract class OperatorContract {
     }
 
     private Optional<String> read(Node node, String key) {
-        return SystemContract.succeeds("a read", START, () -> {
+        return SystemContract.retryUntilSuccess("a read", START_TIMEOUT, () -> {
             try (Session session = stores.open(environment.nodes().indexOf(node))) {
-                return session.ability(KeyValue.class).orElseThrow().get(key).map(Versioned::value);
+                return session.capability(KeyValue.class).orElseThrow().get(key).map(Versioned::value);
             }
         });
     }

@@ -27,27 +27,27 @@ final class ReadinessTest {
     private static final Duration SHORT = Duration.ofSeconds(2);
 
     private final CountDownLatch never = new CountDownLatch(1);
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger queryCount = new AtomicInteger();
 
     @Test
-    void anEnvironmentThatHangsIsNotWaitedFor() {
+    void timesOutWhenEnvironmentHangs() {
         assertThatThrownBy(() -> await(node -> hang()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageStartingWith("silent is not ready after 2 s: no response from n1, n2");
 
-        assertThat(asked).as("queries in flight, one per node").hasValue(2);
+        assertThat(queryCount).as("queries in flight, one per node").hasValue(2);
         never.countDown();
     }
 
     @Test
-    void aDeathIsToldThoughTheEnvironmentSaysNothingOfAnother() {
+    void reportsDeadNodeWhileAnotherQueryHangs() {
         assertThatThrownBy(() -> await(node -> node.equals(N1) ? hang() : State.DEAD))
                 .hasMessageStartingWith("n2 exited before silent was ready\nlast lines of its log:\nlog of n2");
         never.countDown();
     }
 
     @Test
-    void whoCannotBeLookedAtIsNotDead() {
+    void doesNotReportDeadWhenStateQueryFails() {
         assertThatThrownBy(() -> await(node -> {
                     throw new FaultException("no such container");
                 }))
@@ -55,17 +55,17 @@ final class ReadinessTest {
     }
 
     private void await(Function<Node, State> states) {
-        ProcessControl processes = answering(ProcessControl.class, (proxy, method, arguments) -> {
-            asked.incrementAndGet();
+        ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> {
+            queryCount.incrementAndGet();
             return states.apply((Node) arguments[0]);
         });
-        Environment environment = answering(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
+        Environment environment = stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "nodes" -> List.of(N1, N2);
             case "processes" -> processes;
             case "logTail" -> "log of " + arguments[0];
             default -> throw new UnsupportedOperationException(method.getName());
         });
-        TestedSystem system = answering(TestedSystem.class, (proxy, method, arguments) -> switch (method.getName()) {
+        TestedSystem system = stub(TestedSystem.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "name" -> "silent";
             case "healthy" -> false;
             case "hopeless" -> Optional.empty();
@@ -83,7 +83,7 @@ final class ReadinessTest {
         return State.DEAD;
     }
 
-    private static <T> T answering(Class<T> type, InvocationHandler answers) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+    private static <T> T stub(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

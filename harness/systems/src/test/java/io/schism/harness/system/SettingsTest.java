@@ -20,7 +20,7 @@ class SettingsTest {
     private static final Parameter<Boolean> PRE_VOTE = Parameter.onOff("pre-vote", true, "");
     private static final List<Parameter<?>> KNOWN =
             List.of(READ, HEARTBEAT, THRESHOLD, PRE_VOTE, Parameter.text("flag", "", ""));
-    private static final Parameter<Set<Read>> SOME = Parameter.some("some", Read.class, "");
+    private static final Parameter<Set<Read>> SOME = Parameter.enumSet("some", Read.class, "");
 
     private enum Read {
         LINEARIZABLE,
@@ -29,7 +29,7 @@ class SettingsTest {
     }
 
     @Test
-    void takesDefaultsForWhatIsNotGiven() {
+    void usesDefaultsForUnsetKeys() {
         Settings settings = Settings.of(KNOWN, Map.of("heartbeat", "2s"));
 
         assertThat(settings.get(READ)).isEqualTo(Read.LINEARIZABLE);
@@ -41,7 +41,7 @@ class SettingsTest {
     }
 
     @Test
-    void readsWhatIsGivenAndKeepsItAsItWasWritten() {
+    void parsesValuesAndKeepsOriginalText() {
         Settings settings = Settings.of(KNOWN, Map.of("read", "as-released", "heartbeat", "2000ms", "pre-vote", "off"));
 
         assertThat(settings.get(READ)).isEqualTo(Read.AS_RELEASED);
@@ -51,7 +51,7 @@ class SettingsTest {
     }
 
     @Test
-    void readsSomeConstants() {
+    void parsesEnumSets() {
         assertThat(Settings.of(List.of(SOME), Map.of()).get(SOME)).isEmpty();
         assertThat(Settings.of(List.of(SOME), Map.of("some", "lease,as-released"))
                         .get(SOME))
@@ -63,11 +63,11 @@ class SettingsTest {
 
     @ParameterizedTest
     @CsvSource({"raed,read", "heart-beat,heartbeat", "snapshot-count,snapshot-threshold", "prevote,pre-vote"})
-    void namesTheNearestKeyForAMisspeltOne(String written, String meant) {
-        assertThatThrownBy(() -> Settings.of(KNOWN, Map.of(written, "x")))
+    void suggestsNearestKeyWhenMisspelled(String input, String suggestion) {
+        assertThatThrownBy(() -> Settings.of(KNOWN, Map.of(input, "x")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("--set " + written + " is not a setting")
-                .hasMessageContaining("did you mean " + meant + "?")
+                .hasMessageContaining("--set " + input + " is not a setting")
+                .hasMessageContaining("did you mean " + suggestion + "?")
                 .hasMessageNotContaining("\n");
     }
 
@@ -82,7 +82,7 @@ class SettingsTest {
         "snapshot-threshold,ten",
         "pre-vote,true"
     })
-    void saysWhatAValueMayBe(String name, String value) {
+    void reportsAllowedValuesWhenValueIsInvalid(String name, String value) {
         assertThatThrownBy(() -> Settings.of(KNOWN, Map.of(name, value)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("--set " + name + "=" + value + " is not allowed; it takes ")
@@ -91,7 +91,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @CsvSource({"kitten,sitting,3", "read,read,0", "'',abc,3", "ab,ba,2"})
-    void countsEdits(String left, String right, int edits) {
-        assertThat(Spelling.edits(left, right)).isEqualTo(edits);
+    void computesEditDistance(String left, String right, int edits) {
+        assertThat(Spelling.editDistance(left, right)).isEqualTo(edits);
     }
 }

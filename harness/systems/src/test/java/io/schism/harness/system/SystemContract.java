@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.harness.Await;
 import io.schism.harness.SharedCluster;
 import io.schism.harness.environment.local.LocalEnvironment;
@@ -17,7 +17,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
@@ -28,11 +28,11 @@ import io.schism.workloads.client.Ranges.Entry;
 import io.schism.workloads.client.Ranges.View;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.Digest;
-import io.schism.workloads.client.Replica.Standing;
+import io.schism.workloads.client.Replica.NodeStatus;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
-import io.schism.workloads.client.Stores;
 import io.schism.workloads.client.Transactions;
 import java.time.Duration;
 import java.util.HashSet;
@@ -54,11 +54,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class SystemContract {
     /** Timeout for calls that must succeed, even on a busy machine. */
-    protected static final Duration CALL = Duration.ofSeconds(20);
+    protected static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     /** Timeout for calls that may get no response. */
-    private static final Duration QUESTION = Duration.ofSeconds(3);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    protected static final Duration START = SharedCluster.READY;
+    protected static final Duration START_TIMEOUT = SharedCluster.READY_TIMEOUT;
 
     @RegisterExtension
     @SuppressWarnings("this-escape") // the cluster calls back only when the first test starts
@@ -67,7 +67,7 @@ public abstract class SystemContract {
 
     protected LocalEnvironment environment;
     protected TestedSystem system;
-    protected Stores stores;
+    protected SessionFactory stores;
     protected Node leader;
 
     protected abstract TestedSystem system();
@@ -76,11 +76,11 @@ public abstract class SystemContract {
     protected void awaitReady() {
         environment = cluster.environment();
         system = cluster.system();
-        stores = system.stores(environment, CALL);
+        stores = system.sessionFactory(environment, CALL_TIMEOUT);
         leader = cluster.awaitReady();
     }
 
-    protected int number(Node node) {
+    protected int indexOf(Node node) {
         return environment.nodes().indexOf(node);
     }
 
@@ -103,7 +103,7 @@ public abstract class SystemContract {
     void everyNodeServesReadsAndWrites() {
         for (int node = 0; node < 3; node++) {
             try (Session session = stores.open(node)) {
-                KeyValue store = session.ability(KeyValue.class).orElseThrow();
+                KeyValue store = session.capability(KeyValue.class).orElseThrow();
                 String key = "key" + node;
                 assertThat(store.get(key)).isEmpty();
 
@@ -123,11 +123,11 @@ public abstract class SystemContract {
     }
 
     @Test
-    void whatIsWrittenThroughOneNodeIsReadThroughAnother() {
+    void readsWritesMadeThroughAnotherNode() {
         try (Session writer = stores.open(0);
                 Session reader = stores.open(1)) {
-            KeyValue writes = writer.ability(KeyValue.class).orElseThrow();
-            KeyValue reads = reader.ability(KeyValue.class).orElseThrow();
+            KeyValue writes = writer.capability(KeyValue.class).orElseThrow();
+            KeyValue reads = reader.capability(KeyValue.class).orElseThrow();
             for (int i = 0; i < 50; i++) {
                 writes.put("seen", "v" + i);
                 assertThat(reads.get("seen")).map(Versioned::value).contains("v" + i);
@@ -136,38 +136,38 @@ public abstract class SystemContract {
     }
 
     @Test
-    void aKilledLeaderIsReplacedAndComesBackWithItsData() {
-        try (Session session = stores.open(number(leader))) {
-            session.ability(KeyValue.class).orElseThrow().put("kept", "yes");
+    void replacesKilledLeaderAndKeepsItsData() {
+        try (Session session = stores.open(indexOf(leader))) {
+            session.capability(KeyValue.class).orElseThrow().put("kept", "yes");
         }
 
         environment.processes().kill(leader);
 
         Node next = Await.until(
                 "a new leader",
-                START,
-                () -> system.leader(environment, QUESTION).filter(node -> !node.equals(leader)));
+                START_TIMEOUT,
+                () -> system.leader(environment, PROBE_TIMEOUT).filter(node -> !node.equals(leader)));
         assertThat(next).isNotEqualTo(leader);
-        try (Session dead = stores.open(number(leader))) {
-            KeyValue store = dead.ability(KeyValue.class).orElseThrow();
+        try (Session dead = stores.open(indexOf(leader))) {
+            KeyValue store = dead.capability(KeyValue.class).orElseThrow();
             StoreException refused =
                     catchThrowableOfType(StoreException.class, () -> store.put("to a dead node", "no"));
             assertThat(refused.kind()).isEqualTo(Kind.NOT_SENT);
-            assertThat(system.healthy(environment, leader, QUESTION)).isFalse();
+            assertThat(system.healthy(environment, leader, PROBE_TIMEOUT)).isFalse();
 
             environment.processes().start(leader);
 
-            Optional<Versioned> kept =
-                    succeeds("the node serves again, on the same session", START, () -> store.get("kept"));
+            Optional<Versioned> kept = retryUntilSuccess(
+                    "the node serves again, on the same session", START_TIMEOUT, () -> store.get("kept"));
             assertThat(kept).map(Versioned::value).contains("yes");
         }
         cluster.awaitReady();
     }
 
     @Test
-    void allNodesKilledKeepWhatTheyAcknowledged() {
+    void keepsAcknowledgedWritesWhenAllNodesAreKilled() {
         try (Session session = stores.open(0)) {
-            KeyValue store = session.ability(KeyValue.class).orElseThrow();
+            KeyValue store = session.capability(KeyValue.class).orElseThrow();
             for (int i = 0; i < 20; i++) {
                 store.put("all" + i, "v" + i);
             }
@@ -178,7 +178,7 @@ public abstract class SystemContract {
 
         cluster.awaitReady();
         try (Session session = stores.open(1)) {
-            KeyValue store = session.ability(KeyValue.class).orElseThrow();
+            KeyValue store = session.capability(KeyValue.class).orElseThrow();
             for (int i = 0; i < 20; i++) {
                 assertThat(store.get("all" + i)).map(Versioned::value).contains("v" + i);
             }
@@ -186,100 +186,107 @@ public abstract class SystemContract {
     }
 
     @Test
-    void aCallToAPausedNodeTimesOutAndTheNodeComesBack() {
+    void timesOutOnPausedNodeAndRecoversAfterResume() {
         Node paused = leader;
-        try (Session session = stores.open(number(paused));
-                Session hasty = system.stores(environment, QUESTION).open(number(paused))) {
-            KeyValue store = session.ability(KeyValue.class).orElseThrow();
-            KeyValue impatient = hasty.ability(KeyValue.class).orElseThrow();
-            succeeds("a write before", START, () -> impatient.put("k", "before"));
+        try (Session session = stores.open(indexOf(paused));
+                Session shortTimeoutSession =
+                        system.sessionFactory(environment, PROBE_TIMEOUT).open(indexOf(paused))) {
+            KeyValue store = session.capability(KeyValue.class).orElseThrow();
+            KeyValue shortTimeoutStore =
+                    shortTimeoutSession.capability(KeyValue.class).orElseThrow();
+            retryUntilSuccess("a write before", START_TIMEOUT, () -> shortTimeoutStore.put("k", "before"));
 
             environment.processes().pause(paused);
 
             try {
-                StoreException late = catchThrowableOfType(StoreException.class, () -> impatient.put("k", "late"));
+                StoreException late =
+                        catchThrowableOfType(StoreException.class, () -> shortTimeoutStore.put("k", "late"));
                 assertThat(late.kind()).isEqualTo(Kind.TIMEOUT);
                 assertThat(late.kind().definite()).isFalse();
             } finally {
                 environment.processes().resume(paused);
             }
-            succeeds("the resumed node serves", START, () -> store.put("k", "after"));
+            retryUntilSuccess("the resumed node serves", START_TIMEOUT, () -> store.put("k", "after"));
             // The timed-out write is indeterminate: it may even be applied after the later write.
             assertThat(store.get("k")).map(Versioned::value).get().isIn("after", "late");
         }
     }
 
     @Test
-    void aLeaderCutOffFromItsPeersIsReplacedAndComesBack() {
-        Node cut = leader;
-        try (Session isolated = system.stores(environment, QUESTION).open(number(cut));
-                Session majority = stores.open(number(follower()))) {
-            KeyValue old = isolated.ability(KeyValue.class).orElseThrow();
-            succeeds("a write before", START, () -> old.put("k", "before"));
+    void replacesIsolatedLeaderAndRecoversAfterHeal() {
+        Node isolatedLeader = leader;
+        try (Session isolated =
+                        system.sessionFactory(environment, PROBE_TIMEOUT).open(indexOf(isolatedLeader));
+                Session majority = stores.open(indexOf(follower()))) {
+            KeyValue old = isolated.capability(KeyValue.class).orElseThrow();
+            retryUntilSuccess("a write before", START_TIMEOUT, () -> old.put("k", "before"));
 
-            try (Imposed partition = environment.network().impose(new LinkImpairment.Drop(), linksOf(cut))) {
+            try (ActiveLinkImpairment partition =
+                    environment.network().impair(new LinkImpairment.Drop(), linksOf(isolatedLeader))) {
                 Await.until(
                         "a new leader",
-                        START,
-                        () -> system.leader(environment, QUESTION).filter(node -> !node.equals(cut)));
-                KeyValue store = majority.ability(KeyValue.class).orElseThrow();
-                succeeds("the majority serves", START, () -> store.put("k", "during"));
+                        START_TIMEOUT,
+                        () -> system.leader(environment, PROBE_TIMEOUT).filter(node -> !node.equals(isolatedLeader)));
+                KeyValue store = majority.capability(KeyValue.class).orElseThrow();
+                retryUntilSuccess("the majority serves", START_TIMEOUT, () -> store.put("k", "during"));
                 assertThat(catchThrowableOfType(StoreException.class, () -> old.put("k", "lost")))
                         .isNotNull();
-                assertThat(system.healthy(environment, cut, QUESTION)).isFalse();
+                assertThat(system.healthy(environment, isolatedLeader, PROBE_TIMEOUT))
+                        .isFalse();
                 assertThat(partition.affected()).isPositive();
             }
 
-            Optional<Versioned> read = succeeds("the node serves again", START, () -> old.get("k"));
+            Optional<Versioned> read = retryUntilSuccess("the node serves again", START_TIMEOUT, () -> old.get("k"));
             assertThat(read).map(Versioned::value).isPresent().get().isIn("during", "lost");
         }
         cluster.awaitReady();
     }
 
     @Test
-    void sessionsHaveTheAbilitiesThatTheSystemSays() {
+    void sessionsOfferDeclaredCapabilities() {
         try (Session session = stores.open(0)) {
-            assertThat(system.abilities())
+            assertThat(system.capabilities())
                     .isNotEmpty()
-                    .allSatisfy(ability -> assertThat(session.ability(ability)).isPresent());
+                    .allSatisfy(
+                            ability -> assertThat(session.capability(ability)).isPresent());
         }
     }
 
     @Test
-    void transactionsAreGuardedAndRunWholly() {
-        try (Session session = stores.open(number(follower()))) {
-            Transactions transactions = session.ability(Transactions.class).orElseThrow();
+    void transactionsAreConditionalAndAtomic() {
+        try (Session session = stores.open(indexOf(follower()))) {
+            Transactions transactions = session.capability(Transactions.class).orElseThrow();
             Txn creation = Txn.of(new Put("a", "1"), new Put("b", "2"), new Get("a"));
-            Decided created =
+            TxnResult created =
                     transactions.run(creation.onlyIf(Comparison.absent("a")).onlyIf(Comparison.absent("b")));
-            Optional<Versioned> a = Versioned.read(created.answers().get(2));
+            Optional<Versioned> a = Versioned.read(created.responses().get(2));
             assertThat(created.succeeded()).isTrue();
-            assertThat(a).contains(new Versioned("1", 1, created.position()));
+            assertThat(a).contains(new Versioned("1", 1, created.revision()));
             assertThat(transactions.get(List.of("a", "b")))
-                    .containsExactly(a, Optional.of(new Versioned("2", 1, created.position())));
+                    .containsExactly(a, Optional.of(new Versioned("2", 1, created.revision())));
 
-            Decided moved = transactions.run(Txn.of(new Put("a", "0"), new Put("b", "3"))
+            TxnResult moved = transactions.run(Txn.of(new Put("a", "0"), new Put("b", "3"))
                     .onlyIf(Transactions.unchanged("a", a))
                     .onlyIf(Comparison.valueIs("b", "2"))
                     .onlyIf(Comparison.present("b")));
-            Decided late = transactions.run(new Txn(
+            TxnResult late = transactions.run(new Txn(
                     List.of(Transactions.unchanged("a", a)),
                     List.of(new Put("a", "wrong")),
                     List.of(new Get("a"), new Delete("b"), new Get("b"))));
 
             assertThat(moved.succeeded()).isTrue();
             assertThat(late.succeeded()).isFalse();
-            assertThat(Versioned.read(late.answers().get(0))).contains(new Versioned("0", 2, moved.position()));
-            assertThat(Versioned.read(late.answers().get(2))).isEmpty();
-            assertThat(late.position()).isGreaterThan(moved.position());
+            assertThat(Versioned.read(late.responses().get(0))).contains(new Versioned("0", 2, moved.revision()));
+            assertThat(Versioned.read(late.responses().get(2))).isEmpty();
+            assertThat(late.revision()).isGreaterThan(moved.revision());
         }
     }
 
     @Test
-    void aPrefixIsReadAtOneRevision() {
+    void readsPrefixAtOneRevision() {
         try (Session session = stores.open(0)) {
-            KeyValue store = session.ability(KeyValue.class).orElseThrow();
-            Ranges ranges = session.ability(Ranges.class).orElseThrow();
+            KeyValue store = session.capability(KeyValue.class).orElseThrow();
+            Ranges ranges = session.capability(Ranges.class).orElseThrow();
             store.put("q/2", "b");
             store.put("q/1", "a");
             store.put("q/2", "c");
@@ -298,12 +305,12 @@ public abstract class SystemContract {
     }
 
     @Test
-    void aLockIsHeldByOneAndItsTokensGrow() {
+    void locksAreExclusiveAndFencingTokensIncrease() {
         try (Session session = stores.open(1)) {
-            Locks locks = session.ability(Locks.class).orElseThrow();
+            Locks locks = session.capability(Locks.class).orElseThrow();
             long first = locks.tryLock("lock", "x", 0).orElseThrow();
             assertThat(locks.tryLock("lock", "y", 0)).isEmpty();
-            assertThat(succeeds("the holder", START, () -> locks.holder("lock")))
+            assertThat(retryUntilSuccess("the holder", START_TIMEOUT, () -> locks.holder("lock")))
                     .contains(new Holder("x", first));
 
             long second = locks.takeOver("lock", "y");
@@ -318,27 +325,27 @@ public abstract class SystemContract {
     @Test
     void replicasAgreeOnTermLeaderAndDigest() {
         try (Session session = stores.open(0)) {
-            KeyValue store = session.ability(KeyValue.class).orElseThrow();
+            KeyValue store = session.capability(KeyValue.class).orElseThrow();
             for (int i = 0; i < 30; i++) {
                 store.put("k" + i % 7, "v" + i);
             }
-            long position =
-                    session.ability(Replica.class).orElseThrow().standing().position();
+            long revision =
+                    session.capability(Replica.class).orElseThrow().status().revision();
             Set<Digest> digests = new HashSet<>();
             Set<Long> terms = new HashSet<>();
             int leaders = 0;
             for (int node = 0; node < 3; node++) {
                 try (Session each = stores.open(node)) {
-                    Replica replica = each.ability(Replica.class).orElseThrow();
+                    Replica replica = each.capability(Replica.class).orElseThrow();
                     digests.add(Await.until(
-                            "the node reaches revision " + position, START, () -> replica.digest(position)));
-                    Standing standing = replica.standing();
-                    terms.add(standing.term());
-                    leaders += standing.leads() ? 1 : 0;
-                    assertThat(standing.node())
+                            "the node reaches revision " + revision, START_TIMEOUT, () -> replica.digest(revision)));
+                    NodeStatus status = replica.status();
+                    terms.add(status.term());
+                    leaders += status.isLeader() ? 1 : 0;
+                    assertThat(status.node())
                             .isEqualTo(environment.nodes().get(node).name());
-                    assertThat(standing.leader()).contains(leader.name());
-                    assertThat(standing.appliedIndex()).isLessThanOrEqualTo(standing.commitIndex());
+                    assertThat(status.leader()).contains(leader.name());
+                    assertThat(status.appliedIndex()).isLessThanOrEqualTo(status.commitIndex());
                 }
             }
             assertThat(digests).hasSize(1);
@@ -350,13 +357,13 @@ public abstract class SystemContract {
     @Test
     void leadershipMovesOnRequest() {
         Node next = follower();
-        Await.until("the new leader", START, () -> {
+        Await.until("the new leader", START_TIMEOUT, () -> {
             try {
                 system.admin(environment).orElseThrow().transferLeadership(next);
             } catch (FaultException notYet) {
                 // On a busy machine an election may be in progress.
             }
-            return system.leader(environment, QUESTION).filter(next::equals);
+            return system.leader(environment, PROBE_TIMEOUT).filter(next::equals);
         });
     }
 
@@ -364,15 +371,15 @@ public abstract class SystemContract {
     void snapshotsAreTakenOnRequest() {
         Node node = environment.nodes().get(2);
         try (Session session = stores.open(2)) {
-            session.ability(KeyValue.class).orElseThrow().put("k", "v");
+            session.capability(KeyValue.class).orElseThrow().put("k", "v");
         }
         assertThat(system.admin(environment).orElseThrow().perform(Action.SNAPSHOT, node))
                 .contains("a snapshot");
     }
 
     /** Retries the action until it no longer throws {@link StoreException}. */
-    protected static <T> T succeeds(String what, Duration within, Supplier<T> action) {
-        return Await.until(what, within, () -> {
+    protected static <T> T retryUntilSuccess(String description, Duration timeout, Supplier<T> action) {
+        return Await.until(description, timeout, () -> {
             try {
                 return Optional.of(action.get());
             } catch (StoreException notYet) {

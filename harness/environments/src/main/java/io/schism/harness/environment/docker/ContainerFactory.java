@@ -12,9 +12,9 @@ import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.Volume;
 import io.schism.harness.disk.NodeDisks;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Launch;
-import io.schism.harness.environment.docker.pod.ExecSession;
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.docker.sidecar.ExecSession;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.harness.environment.machine.MachineShell;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
@@ -37,22 +37,23 @@ final class ContainerFactory {
     static final String DATA = "/data";
 
     /** A regular file with mode 0600. */
-    private static final int OWNERS_ALONE = 0100600;
+    private static final int OWNER_ONLY_MODE = 0100600;
 
     private final DockerClient client;
     private final DockerOptions options;
     private final Optional<NodeDisks> disks;
-    private final Consumer<Node> sideEnded;
+    private final Consumer<Node> onSidecarExit;
     private final Network network;
-    private final OneShotContainers once;
+    private final OneShotContainers oneShots;
 
     /** Calls {@code sideEnded} when a node's sidecar exits, which a sidecar never does on its own. */
-    ContainerFactory(DockerClient client, DockerOptions options, Optional<NodeDisks> disks, Consumer<Node> sideEnded) {
+    ContainerFactory(
+            DockerClient client, DockerOptions options, Optional<NodeDisks> disks, Consumer<Node> onSidecarExit) {
         this.client = client;
         this.options = options;
         this.disks = disks;
-        this.sideEnded = sideEnded;
-        this.once = new OneShotContainers(client, options.run());
+        this.onSidecarExit = onSidecarExit;
+        this.oneShots = new OneShotContainers(client, options.run());
         this.network = Network.builder()
                 .createNetworkCmdModifier(command ->
                         command.withName("schism-" + options.run()).withLabels(DockerCleanup.labels(options.run())))
@@ -72,22 +73,22 @@ final class ContainerFactory {
     }
 
     /** Starts the sidecar of a node. */
-    Pod pod(Node node) {
+    Sidecar sidecar(Node node) {
         int clientPort = freePort();
-        GenericContainer<?> side = container(
-                        options.podImage(), node + DockerCleanup.SIDECAR_SUFFIX, () -> {}, command -> {
-                            ExposedPort inside = ExposedPort.tcp(DockerOptions.CLIENT_PORT);
-                            command.withExposedPorts(inside).withHostName(node.name());
+        GenericContainer<?> sidecarContainer = container(
+                        options.sidecarImage(), node + DockerCleanup.SIDECAR_SUFFIX, () -> {}, command -> {
+                            ExposedPort containerPort = ExposedPort.tcp(DockerOptions.CLIENT_PORT);
+                            command.withExposedPorts(containerPort).withHostName(node.name());
                             hostConfig(command)
                                     .withCapAdd(Capability.NET_ADMIN, Capability.NET_RAW)
                                     .withPortBindings(new PortBinding(
-                                            Ports.Binding.bindIpAndPort("127.0.0.1", clientPort), inside));
+                                            Ports.Binding.bindIpAndPort("127.0.0.1", clientPort), containerPort));
                         })
                 .withNetwork(network)
                 .withNetworkAliases(node.name())
                 .withCommand("sleep", "infinity");
-        start(side);
-        String id = side.getContainerId();
+        start(sidecarContainer);
+        String id = sidecarContainer.getContainerId();
         String address = client.inspectContainerCmd(id)
                 .exec()
                 .getNetworkSettings()
@@ -97,14 +98,14 @@ final class ContainerFactory {
                 .next()
                 .getIpAddress();
         ExecSession shell = new ExecSession(
-                client, id, "the sidecar of " + node, () -> sideEnded.accept(node), MachineShell.program());
-        return new Pod(node, address, clientPort, client, id, new MachineShell(shell), "");
+                client, id, "the sidecar of " + node, () -> onSidecarExit.accept(node), MachineShell.program());
+        return new Sidecar(node, address, clientPort, client, id, new MachineShell(shell), "");
     }
 
     /** Returns the mount of a node's data directory, shared by the node's container and one-shot tool containers. */
-    private Bind data(Node node) {
-        String place = disks.flatMap(all -> all.data(node)).map(Path::toString).orElseGet(() -> volume(node));
-        return new Bind(place, new Volume(DATA));
+    private Bind dataMount(Node node) {
+        String source = disks.flatMap(all -> all.data(node)).map(Path::toString).orElseGet(() -> volume(node));
+        return new Bind(source, new Volume(DATA));
     }
 
     private String volume(Node node) {
@@ -126,11 +127,11 @@ final class ContainerFactory {
      * @param launch how to start the node inside the image
      * @param beforeStart called between creating and starting the container
      */
-    Pod launched(Pod pod, String image, Launch launch, Runnable beforeStart) {
-        String name = pod.node().name();
+    Sidecar launchNode(Sidecar sidecar, String image, LaunchSpec launch, Runnable beforeStart) {
+        String name = sidecar.node().name();
         // Remove by name: a container that failed to start left no ID.
-        OneShotContainers.discard(client, "schism-" + options.run() + "-" + name);
-        Bind data = data(pod.node());
+        OneShotContainers.removeIfExists(client, "schism-" + options.run() + "-" + name);
+        Bind dataMount = dataMount(sidecar.node());
         GenericContainer<?> node = container(image, name, beforeStart, command -> {
                     command.withEntrypoint(launch.command())
                             .withCmd(List.of())
@@ -140,12 +141,12 @@ final class ContainerFactory {
                     hostConfig(command)
                             .withCapDrop(Capability.ALL)
                             .withSecurityOpts(List.of("no-new-privileges"))
-                            .withBinds(data);
+                            .withBinds(dataMount);
                 })
-                .withNetworkMode("container:" + pod.side());
-        launch.files().forEach(file -> node.withCopyToContainer(readableByItsOwner(file), file.toString()));
+                .withNetworkMode("container:" + sidecar.sidecarId());
+        launch.files().forEach(file -> node.withCopyToContainer(ownerOnlyCopy(file), file.toString()));
         start(node);
-        return pod.in(node.getContainerId());
+        return sidecar.withContainer(node.getContainerId());
     }
 
     /**
@@ -156,21 +157,21 @@ final class ContainerFactory {
      * @throws FaultException if the program fails or times out
      */
     String runOnce(Node node, String image, List<String> command, List<Path> files) {
-        return once.run(
-                node.name(), image, command, () -> HostConfig.newHostConfig().withBinds(data(node)), files);
+        return oneShots.run(
+                node.name(), image, command, () -> HostConfig.newHostConfig().withBinds(dataMount(node)), files);
     }
 
     /** Starts a tracer container in the PID namespace of another container, and returns its ID. */
-    String tracer(String name, String traced) {
+    String startTracer(String name, String targetContainer) {
         try {
             HostConfig limits = HostConfig.newHostConfig()
-                    .withPidMode("container:" + traced)
+                    .withPidMode("container:" + targetContainer)
                     .withNetworkMode("none")
                     .withReadonlyRootfs(true)
                     .withSecurityOpts(List.of("no-new-privileges"))
                     .withCapDrop(Capability.ALL)
                     .withCapAdd(Capability.SYS_PTRACE);
-            String id = client.createContainerCmd(options.podImage())
+            String id = client.createContainerCmd(options.sidecarImage())
                     .withName("schism-" + options.run() + "-" + name + DockerCleanup.TRACER_SUFFIX)
                     .withLabels(DockerCleanup.labels(options.run()))
                     .withCmd("sleep", "infinity")
@@ -188,23 +189,23 @@ final class ContainerFactory {
     }
 
     /** Copies the file as bytes, which also works with a remote engine. The copy is owned by the node's user. */
-    private static Transferable readableByItsOwner(Path file) {
+    private static Transferable ownerOnlyCopy(Path file) {
         try {
-            return Transferable.of(Files.readAllBytes(file), OWNERS_ALONE);
+            return Transferable.of(Files.readAllBytes(file), OWNER_ONLY_MODE);
         } catch (IOException e) {
             throw new EnvironmentException("cannot read " + file + ", which a node needs: " + e.getMessage(), e);
         }
     }
 
     private GenericContainer<?> container(
-            String image, String name, Runnable beforeStart, Consumer<CreateContainerCmd> shape) {
-        return new Container(DockerImageName.parse(image), beforeStart)
+            String image, String name, Runnable beforeStart, Consumer<CreateContainerCmd> customizer) {
+        return new HookedContainer(DockerImageName.parse(image), beforeStart)
                 .withLabels(DockerCleanup.labels(options.run()))
                 .withCreateContainerCmdModifier(command -> {
                     command.withName("schism-" + options.run() + "-" + name);
-                    shape.accept(command);
+                    customizer.accept(command);
                 })
-                .waitingFor(new RunningIsEnough());
+                .waitingFor(new NoWaitStrategy());
     }
 
     private static void start(GenericContainer<?> container) {
@@ -239,10 +240,10 @@ final class ContainerFactory {
     }
 
     /** A container that runs a hook between creation and start. */
-    private static final class Container extends GenericContainer<Container> {
+    private static final class HookedContainer extends GenericContainer<HookedContainer> {
         private final Runnable beforeStart;
 
-        Container(DockerImageName image, Runnable beforeStart) {
+        HookedContainer(DockerImageName image, Runnable beforeStart) {
             super(image);
             this.beforeStart = beforeStart;
         }
@@ -254,7 +255,7 @@ final class ContainerFactory {
     }
 
     /** A wait strategy that does not wait. The harness checks the node's readiness later. */
-    private static final class RunningIsEnough extends AbstractWaitStrategy {
+    private static final class NoWaitStrategy extends AbstractWaitStrategy {
         @Override
         protected void waitUntilReady() {}
     }

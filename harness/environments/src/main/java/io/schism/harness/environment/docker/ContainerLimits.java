@@ -6,7 +6,7 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Statistics;
 import io.schism.harness.environment.CpuLimits;
 import io.schism.harness.environment.MemorySqueeze;
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.MemoryControl;
 import io.schism.nemesis.target.Node;
@@ -30,35 +30,36 @@ import java.util.function.ToLongFunction;
  */
 final class ContainerLimits implements MemoryControl {
     /** The lowest memory limit that the engine accepts, in bytes. */
-    private static final long LEAST_MEMORY = 6L << 20;
+    private static final long MIN_MEMORY_BYTES = 6L << 20;
     /** A limit high enough to have no effect. The engine accepts {@code -1} (unlimited) only for running containers. */
-    private static final long ALL_MEMORY = 1L << 40;
+    private static final long UNLIMITED_MEMORY_BYTES = 1L << 40;
 
     private static final long NO_QUOTA = -1;
-    private static final int ANSWER_SECONDS = 10;
+    private static final int STATS_TIMEOUT_SECONDS = 10;
 
     private final DockerClient client;
-    private final Function<Node, Pod> pods;
-    private final Optional<String> refusal;
+    private final Function<Node, Sidecar> sidecars;
+    private final Optional<String> unsupportedReason;
 
     /** Takes the reason why this engine cannot limit containers, or empty if it can. */
-    ContainerLimits(DockerClient client, Function<Node, Pod> pods, Optional<String> refusal) {
+    ContainerLimits(DockerClient client, Function<Node, Sidecar> sidecars, Optional<String> unsupportedReason) {
         this.client = client;
-        this.pods = pods;
-        this.refusal = refusal;
+        this.sidecars = sidecars;
+        this.unsupportedReason = unsupportedReason;
     }
 
     @Override
-    public Optional<String> refusal() {
-        return refusal.or(() -> Boolean.FALSE.equals(client.infoCmd().exec().getMemoryLimit())
-                ? Optional.of("the container engine cannot limit memory; enable the memory cgroup"
-                        + " (cgroup_enable=memory on the kernel command line)")
-                : Optional.empty());
+    public Optional<String> unsupportedReason() {
+        return unsupportedReason.or(
+                () -> Boolean.FALSE.equals(client.infoCmd().exec().getMemoryLimit())
+                        ? Optional.of("the container engine cannot limit memory; enable the memory cgroup"
+                                + " (cgroup_enable=memory on the kernel command line)")
+                        : Optional.empty());
     }
 
     @Override
-    public Squeezed squeeze(Node node) {
-        return MemorySqueeze.begin(node, new MemoryOf(node));
+    public MemoryLimit limitBelowUsage(Node node) {
+        return MemorySqueeze.start(node, new NodeMemoryLimit(node));
     }
 
     /**
@@ -70,46 +71,49 @@ final class ContainerLimits implements MemoryControl {
     }
 
     private String container(Node node) {
-        return pods.apply(node).container();
+        return sidecars.apply(node).container();
     }
 
-    private static FaultException failed(String what, DockerException e) {
+    private static FaultException failed(String description, DockerException e) {
         return new FaultException(
-                "could not " + what + ": " + String.valueOf(e.getMessage()).strip(), e);
+                "could not " + description + ": "
+                        + String.valueOf(e.getMessage()).strip(),
+                e);
     }
 
     /**
      * Reads a value from the first sample of the engine's stats stream, which arrives immediately. A non-streaming
      * request would take two seconds.
      */
-    private long statistic(Node node, String what, ToLongFunction<Statistics> number) {
-        try (First first = client.statsCmd(container(node)).exec(new First(number))) {
-            return first.value.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    private long statistic(Node node, String description, ToLongFunction<Statistics> extractor) {
+        try (FirstSample first = client.statsCmd(container(node)).exec(new FirstSample(extractor))) {
+            return first.value.get(STATS_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while reading the " + what + " of " + node, e);
+            throw new FaultException("interrupted while reading the " + description + " of " + node, e);
         } catch (ExecutionException | TimeoutException | DockerException | IOException e) {
-            throw new FaultException("cannot read the " + what + " of " + node + " from the container engine", e);
+            throw new FaultException(
+                    "cannot read the " + description + " of " + node + " from the container engine", e);
         }
     }
 
-    private static final class First extends ResultCallback.Adapter<Statistics> {
-        private final ToLongFunction<Statistics> number;
+    private static final class FirstSample extends ResultCallback.Adapter<Statistics> {
+        private final ToLongFunction<Statistics> extractor;
         private final CompletableFuture<Long> value = new CompletableFuture<>();
 
-        First(ToLongFunction<Statistics> number) {
-            this.number = number;
+        FirstSample(ToLongFunction<Statistics> extractor) {
+            this.extractor = extractor;
         }
 
         @Override
-        public void onNext(Statistics reading) {
-            value.complete(number.applyAsLong(reading));
+        public void onNext(Statistics sample) {
+            value.complete(extractor.applyAsLong(sample));
         }
 
         @Override
-        public void onError(Throwable trouble) {
-            value.completeExceptionally(trouble);
-            super.onError(trouble);
+        public void onError(Throwable error) {
+            value.completeExceptionally(error);
+            super.onError(error);
         }
 
         /** Reports 0 if the stream ends without a sample, which means that the container is not running. */
@@ -122,15 +126,15 @@ final class ContainerLimits implements MemoryControl {
 
     private final class Quotas implements CpuLimits.Throttle {
         @Override
-        public Optional<String> refusal() {
-            return refusal;
+        public Optional<String> unsupportedReason() {
+            return unsupportedReason;
         }
 
         @Override
-        public void hold(Node node, OptionalDouble cores) {
+        public void applyLimit(Node node, OptionalDouble cores) {
             try {
                 client.updateContainerCmd(container(node))
-                        .withCpuPeriod(CpuLimits.PERIOD)
+                        .withCpuPeriod(CpuLimits.PERIOD_MICROS)
                         .withCpuQuota(cores.isPresent() ? CpuLimits.quota(cores.getAsDouble()) : NO_QUOTA)
                         .exec();
             } catch (DockerException e) {
@@ -140,8 +144,8 @@ final class ContainerLimits implements MemoryControl {
 
         @Override
         public long throttled(Node node) {
-            return statistic(node, "CPU statistics", reading -> {
-                var cpu = reading.getCpuStats();
+            return statistic(node, "CPU statistics", sample -> {
+                var cpu = sample.getCpuStats();
                 var throttling = cpu == null ? null : cpu.getThrottlingData();
                 Long periods = throttling == null ? null : throttling.getThrottledPeriods();
                 return periods == null ? 0 : periods;
@@ -150,35 +154,35 @@ final class ContainerLimits implements MemoryControl {
 
         /** Returns empty, because reading the counter would delay the fault by up to a second. */
         @Override
-        public OptionalLong throttledBefore(Node node) {
+        public OptionalLong baselineThrottleCount(Node node) {
             return OptionalLong.empty();
         }
     }
 
-    private final class MemoryOf implements MemorySqueeze.Limits {
+    private final class NodeMemoryLimit implements MemorySqueeze.Limits {
         private final Node node;
 
-        MemoryOf(Node node) {
+        NodeMemoryLimit(Node node) {
             this.node = node;
         }
 
         @Override
         public void tighten() {
-            if (!limit(LEAST_MEMORY)) {
-                MemorySqueeze.lower(LEAST_MEMORY, Math.max(LEAST_MEMORY, used()), this::limit);
+            if (!trySetLimit(MIN_MEMORY_BYTES)) {
+                MemorySqueeze.lower(MIN_MEMORY_BYTES, Math.max(MIN_MEMORY_BYTES, usedBytes()), this::trySetLimit);
             }
         }
 
-        private long used() {
-            return statistic(node, "memory usage", reading -> {
-                var memory = reading.getMemoryStats();
+        private long usedBytes() {
+            return statistic(node, "memory usage", sample -> {
+                var memory = sample.getMemoryStats();
                 Long bytes = memory == null ? null : memory.getUsage();
                 return bytes == null ? 0 : bytes;
             });
         }
 
         /** Tries to set the limit, and returns whether the kernel accepted it. */
-        private boolean limit(long bytes) {
+        private boolean trySetLimit(long bytes) {
             try {
                 client.updateContainerCmd(container(node))
                         .withMemory(bytes)
@@ -186,11 +190,11 @@ final class ContainerLimits implements MemoryControl {
                         .exec();
                 return true;
             } catch (DockerException e) {
-                String words = String.valueOf(e.getMessage());
-                if (words.contains("unable to set memory limit") || words.contains("resource busy")) {
+                String message = String.valueOf(e.getMessage());
+                if (message.contains("unable to set memory limit") || message.contains("resource busy")) {
                     return false; // current usage exceeds the limit
                 }
-                if (words.contains("container not running")) {
+                if (message.contains("container not running")) {
                     return true; // OOM-killed, but the engine has not noticed yet
                 }
                 throw failed("limit the memory of " + node, e);
@@ -217,8 +221,8 @@ final class ContainerLimits implements MemoryControl {
         }
 
         @Override
-        public void free() {
-            if (!limit(ALL_MEMORY)) {
+        public void removeLimit() {
+            if (!trySetLimit(UNLIMITED_MEMORY_BYTES)) {
                 throw new FaultException("could not remove the memory limit of " + node);
             }
         }

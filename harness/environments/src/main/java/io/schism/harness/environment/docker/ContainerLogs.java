@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /** Reads container logs from the engine. A read that times out returns the output received so far. */
 final class ContainerLogs {
     /** Timeout for reading one log. */
-    static final int SECONDS = 20;
+    static final int TIMEOUT_SECONDS = 20;
 
     private static final int ALL = Integer.MAX_VALUE;
 
@@ -28,7 +28,7 @@ final class ContainerLogs {
         StringBuilder text = new StringBuilder();
         try {
             read(client, container, lines, bytes -> text.append(new String(bytes, StandardCharsets.UTF_8)));
-        } catch (DockerException gone) {
+        } catch (DockerException e) {
             return text.toString().stripTrailing();
         }
         return text.toString().stripTrailing();
@@ -45,11 +45,11 @@ final class ContainerLogs {
     }
 
     /** Appends the whole log to {@code container.log} in the directory, which is created if necessary. */
-    static void save(DockerClient client, String container, Path folder) {
+    static void save(DockerClient client, String container, Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             try (OutputStream out = Files.newOutputStream(
-                    folder.resolve("container.log"), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+                    directory.resolve("container.log"), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
                 read(client, container, ALL, bytes -> {
                     try {
                         out.write(bytes);
@@ -58,7 +58,7 @@ final class ContainerLogs {
                     }
                 });
             }
-        } catch (IOException | RuntimeException lost) {
+        } catch (IOException | RuntimeException ignored) {
             return; // the engine may be down; cleanup must continue regardless
         }
     }
@@ -76,10 +76,10 @@ final class ContainerLogs {
         try (frames) {
             var command = client.logContainerCmd(container).withStdOut(true).withStdErr(true);
             (lines == ALL ? command.withTailAll() : command.withTail(lines)).exec(frames);
-            frames.awaitCompletion(SECONDS, TimeUnit.SECONDS);
+            frames.awaitCompletion(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (IOException gone) {
+        } catch (IOException e) {
             return; // keep the output received so far
         }
     }

@@ -7,7 +7,7 @@ import com.github.dockerjava.api.command.WaitContainerResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.FreezeControl;
 import io.schism.nemesis.target.Node;
@@ -34,34 +34,34 @@ final class ContainerProcesses implements ProcessControl {
     private static final int GRACE_SECONDS = 10;
 
     private final DockerClient client;
-    private final Function<Node, Pod> pods;
-    private final Predicate<Node> renewed;
-    private final Consumer<Node> started;
+    private final Function<Node, Sidecar> sidecars;
+    private final Predicate<Node> recreateIfNeeded;
+    private final Consumer<Node> onStart;
     private final Freezer freezer;
     private final HostProcesses host;
     private final Map<Node, ReentrantLock> locks = new ConcurrentHashMap<>();
 
     /**
-     * @param renewed creates and starts a new container if the node needs one, and returns whether it did
-     * @param started called after every start
+     * @param recreateIfNeeded creates and starts a new container if the node needs one, and returns whether it did
+     * @param onStart called after every start
      */
     ContainerProcesses(
             DockerClient client,
             Freezer freezer,
             HostProcesses host,
-            Function<Node, Pod> pods,
-            Predicate<Node> renewed,
-            Consumer<Node> started) {
+            Function<Node, Sidecar> sidecars,
+            Predicate<Node> recreateIfNeeded,
+            Consumer<Node> onStart) {
         this.client = client;
         this.freezer = freezer;
         this.host = host;
-        this.pods = pods;
-        this.renewed = renewed;
-        this.started = started;
+        this.sidecars = sidecars;
+        this.recreateIfNeeded = recreateIfNeeded;
+        this.onStart = onStart;
     }
 
     /** Runs an action while no other thread can signal, freeze or start the node. Reentrant. */
-    void undisturbed(Node node, Runnable work) {
+    void withNodeLock(Node node, Runnable action) {
         ReentrantLock lock = locks.computeIfAbsent(node, name -> new ReentrantLock());
         try {
             lock.lockInterruptibly();
@@ -70,7 +70,7 @@ final class ContainerProcesses implements ProcessControl {
             throw new FaultException("interrupted while waiting for the lock on " + node, e);
         }
         try {
-            work.run();
+            action.run();
         } finally {
             lock.unlock();
         }
@@ -79,7 +79,7 @@ final class ContainerProcesses implements ProcessControl {
     @Override
     public State state(Node node) {
         State[] state = {State.DEAD};
-        undisturbed(node, () -> state[0] = state(node, inspect(node)));
+        withNodeLock(node, () -> state[0] = state(node, inspect(node)));
         return state[0];
     }
 
@@ -90,7 +90,7 @@ final class ContainerProcesses implements ProcessControl {
         if (Boolean.TRUE.equals(state.getPaused())) {
             return State.PAUSED;
         }
-        return stopped(node, state) ? State.PAUSED : State.RUNNING;
+        return isStopped(node, state) ? State.PAUSED : State.RUNNING;
     }
 
     @Override
@@ -101,23 +101,23 @@ final class ContainerProcesses implements ProcessControl {
 
     @Override
     public void kill(Node node) {
-        undisturbed(node, () -> signalAndAwaitEnd(node, "KILL"));
+        withNodeLock(node, () -> signalAndAwaitExit(node, "KILL"));
     }
 
     @Override
     public void terminate(Node node) {
-        undisturbed(node, () -> {
+        withNodeLock(node, () -> {
             if (state(node) == State.PAUSED) {
                 freezer.thaw(container(node)); // a frozen or stopped process cannot handle SIGTERM
                 resume(node);
             }
-            signalAndAwaitEnd(node, "TERM");
+            signalAndAwaitExit(node, "TERM");
         });
     }
 
     @Override
     public void start(Node node) {
-        undisturbed(node, () -> startStopped(node));
+        withNodeLock(node, () -> startStopped(node));
     }
 
     private void startStopped(Node node) {
@@ -125,11 +125,11 @@ final class ContainerProcesses implements ProcessControl {
             return;
         }
         try {
-            if (!renewed.test(node)) {
+            if (!recreateIfNeeded.test(node)) {
                 client.startContainerCmd(container(node)).exec();
             }
-            started.accept(node);
-        } catch (NotModifiedException runs) {
+            onStart.accept(node);
+        } catch (NotModifiedException e) {
             return; // already running
         } catch (DockerException e) {
             throw failed("start", node, e);
@@ -140,7 +140,7 @@ final class ContainerProcesses implements ProcessControl {
 
     @Override
     public void pause(Node node) {
-        undisturbed(node, () -> stop(node));
+        withNodeLock(node, () -> stop(node));
     }
 
     private void stop(Node node) {
@@ -150,7 +150,7 @@ final class ContainerProcesses implements ProcessControl {
             return; // the signal is delivered when the container thaws
         }
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
-        while (!stopped(node, state)) {
+        while (!isStopped(node, state)) {
             if (System.nanoTime() > deadline) {
                 throw new FaultException(node + " did not stop within " + GRACE_SECONDS + " s of SIGSTOP");
             }
@@ -159,7 +159,7 @@ final class ContainerProcesses implements ProcessControl {
 
     @Override
     public void resume(Node node) {
-        undisturbed(node, () -> {
+        withNodeLock(node, () -> {
             ContainerState state = inspect(node);
             if (state(node, state) == State.PAUSED) {
                 stopOrContinue(node, state, "CONT");
@@ -169,19 +169,19 @@ final class ContainerProcesses implements ProcessControl {
 
     private void stopOrContinue(Node node, ContainerState state, String signal) {
         Long pid = state.getPidLong();
-        if (pid == null || !host.signal(signal, pid, pods.apply(node))) {
+        if (pid == null || !host.signal(signal, pid, sidecars.apply(node))) {
             signal(node, signal);
         }
     }
 
-    private boolean stopped(Node node, ContainerState state) {
+    private boolean isStopped(Node node, ContainerState state) {
         Long pid = state.getPidLong();
         return Optional.ofNullable(pid)
-                .flatMap(number -> host.stopped(number, pods.apply(node)))
-                .orElseGet(() -> stoppedAskingTheEngine(node));
+                .flatMap(number -> host.isStopped(number, sidecars.apply(node)))
+                .orElseGet(() -> isStoppedAccordingToEngine(node));
     }
 
-    private boolean stoppedAskingTheEngine(Node node) {
+    private boolean isStoppedAccordingToEngine(Node node) {
         try {
             var top = client.topContainerCmd(container(node))
                     .withPsArgs("-o pid,stat")
@@ -190,23 +190,23 @@ final class ContainerProcesses implements ProcessControl {
             int state = titles.indexOf("STAT");
             String[][] processes = top.getProcesses();
             return processes.length > 0 && Arrays.stream(processes).allMatch(row -> row[state].startsWith("T"));
-        } catch (DockerException gone) {
+        } catch (DockerException e) {
             return false; // the container has just exited
         }
     }
 
-    private void signalAndAwaitEnd(Node node, String signal) {
+    private void signalAndAwaitExit(Node node, String signal) {
         if (!Boolean.TRUE.equals(inspect(node).getRunning())) {
             return;
         }
         if (!signal(node, signal)) {
             return;
         }
-        try (WaitContainerResultCallback end =
+        try (WaitContainerResultCallback exit =
                 client.waitContainerCmd(container(node)).exec(new WaitContainerResultCallback())) {
-            if (!end.awaitCompletion(GRACE_SECONDS, TimeUnit.SECONDS)) {
+            if (!exit.awaitCompletion(GRACE_SECONDS, TimeUnit.SECONDS)) {
                 signal(node, "KILL");
-                end.awaitCompletion(GRACE_SECONDS, TimeUnit.SECONDS);
+                exit.awaitCompletion(GRACE_SECONDS, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -241,12 +241,12 @@ final class ContainerProcesses implements ProcessControl {
     }
 
     private String container(Node node) {
-        return pods.apply(node).container();
+        return sidecars.apply(node).container();
     }
 
-    private static FaultException failed(String what, Node node, DockerException e) {
+    private static FaultException failed(String action, Node node, DockerException e) {
         return new FaultException(
-                "could not " + what + " the container of " + node + ": "
+                "could not " + action + " the container of " + node + ": "
                         + String.valueOf(e.getMessage()).strip(),
                 e);
     }
@@ -255,28 +255,28 @@ final class ContainerProcesses implements ProcessControl {
      * Returns a control that freezes nodes with {@code docker pause}. Takes the reason why freezing is unsupported, or
      * empty if it is supported.
      */
-    FreezeControl freezer(Optional<String> refusal) {
+    FreezeControl freezer(Optional<String> unsupportedReason) {
         return new FreezeControl() {
             @Override
-            public Optional<String> refusal() {
-                return refusal;
+            public Optional<String> unsupportedReason() {
+                return unsupportedReason;
             }
 
             @Override
             public void freeze(Node node) {
-                undisturbed(node, () -> freezer.freeze(container(node)));
+                withNodeLock(node, () -> freezer.freeze(container(node)));
             }
 
             @Override
             public void thaw(Node node) {
-                undisturbed(node, () -> freezer.thaw(container(node)));
+                withNodeLock(node, () -> freezer.thaw(container(node)));
             }
 
             /** Takes the node's lock, so that a brief freeze by a clock fault is not reported. */
             @Override
             public boolean frozen(Node node) {
                 boolean[] frozen = {false};
-                undisturbed(node, () -> frozen[0] = freezer.frozen(container(node)));
+                withNodeLock(node, () -> frozen[0] = freezer.frozen(container(node)));
                 return frozen[0];
             }
         };

@@ -1,11 +1,11 @@
 package io.schism.harness.environment.docker;
 
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.Launcher;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -31,65 +31,66 @@ final class ContainerProvisioning implements Provisioning {
     private final DockerEnvironment environment;
     private final DockerOptions options;
     private final ContainerFactory factory;
-    private final Map<Node, Pod> pods;
+    private final Map<Node, Sidecar> sidecars;
     private final Consumer<Node> beforeRemoval;
-    private final Map<Node, Made> made = new ConcurrentHashMap<>();
+    private final Map<Node, ContainerSpec> specs = new ConcurrentHashMap<>();
     private final Deque<Node> removed = new ArrayDeque<>();
-    private final ReentrantLock turn = new ReentrantLock();
-    /** The earliest {@link System#nanoTime} at which the next container may start. Guarded by {@link #turn}. */
-    private long nextTurn = System.nanoTime();
+    private final ReentrantLock startLock = new ReentrantLock();
+    /** The earliest {@link System#nanoTime} at which the next container may start. Guarded by {@link #startLock}. */
+    private long nextStartNanos = System.nanoTime();
 
     private volatile @Nullable Launcher launcher;
 
     /**
-     * @param pods the sidecars of all nodes; this class inserts those of added nodes
+     * @param sidecars the sidecars of all nodes; this class inserts those of added nodes
      * @param beforeRemoval called before a node's container is removed
      */
     ContainerProvisioning(
             DockerEnvironment environment,
             DockerOptions options,
             ContainerFactory factory,
-            Map<Node, Pod> pods,
+            Map<Node, Sidecar> sidecars,
             Consumer<Node> beforeRemoval) {
         this.environment = environment;
         this.options = options;
         this.factory = factory;
-        this.pods = pods;
+        this.sidecars = sidecars;
         this.beforeRemoval = beforeRemoval;
     }
 
-    private record Made(String image, Launch launch) {}
+    private record ContainerSpec(String image, LaunchSpec launch) {}
 
-    void launcher(Launcher starter) {
-        launcher = starter;
+    void launcher(Launcher newLauncher) {
+        launcher = newLauncher;
     }
 
     /** Prevents further starts, so that a fault that heals late cannot restart a node after the run has ended. */
-    void end() {
+    void shutdown() {
         launcher = null;
     }
 
     /**
      * Creates and starts a new container if the node has none or its specification has changed. Returns whether it did.
      */
-    boolean renewed(Node node) {
+    boolean recreateIfNeeded(Node node) {
         Launcher current = launcher;
         if (current == null) {
             throw new FaultException("cannot start " + node + ": the environment is not running");
         }
-        Launch here = current.launch(environment.site(node), withAdded(node));
+        LaunchSpec localLaunch = current.launch(environment.nodeConfig(node), configsIncluding(node));
         String image = options.images()
-                .map(images -> images.apply(here.command().get(0)))
+                .map(images -> images.apply(localLaunch.command().get(0)))
                 .orElse(options.image());
-        Made wanted = new Made(image, options.inImage().apply(here));
-        if (wanted.equals(made.get(node))) {
+        ContainerSpec spec = new ContainerSpec(image, options.inImage().apply(localLaunch));
+        if (spec.equals(specs.get(node))) {
             return false;
         }
         beforeRemoval.accept(node);
-        made.remove(node);
-        pods.computeIfPresent(node, (name, pod) -> pod.in("")); // no container until the new one starts
-        pods.computeIfPresent(node, (name, pod) -> launched(pod, wanted, current.startsApart()));
-        made.put(node, wanted);
+        specs.remove(node);
+        sidecars.computeIfPresent(
+                node, (name, sidecar) -> sidecar.withContainer("")); // no container until the new one starts
+        sidecars.computeIfPresent(node, (name, sidecar) -> launchNode(sidecar, spec, current.startInterval()));
+        specs.put(node, spec);
         return true;
     }
 
@@ -97,22 +98,25 @@ final class ContainerProvisioning implements Provisioning {
      * Creates containers concurrently but starts them one at a time, because startup time varies by more than the start
      * interval.
      */
-    private Pod launched(Pod pod, Made wanted, Duration apart) {
+    private Sidecar launchNode(Sidecar sidecar, ContainerSpec spec, Duration interval) {
         try {
-            return factory.launched(
-                    pod, wanted.image(), wanted.launch(), apart.isZero() ? () -> {} : () -> awaitTurn(apart));
+            return factory.launchNode(
+                    sidecar,
+                    spec.image(),
+                    spec.launch(),
+                    interval.isZero() ? () -> {} : () -> awaitStartSlot(interval));
         } finally {
-            if (turn.isHeldByCurrentThread()) {
-                turn.unlock();
+            if (startLock.isHeldByCurrentThread()) {
+                startLock.unlock();
             }
         }
     }
 
-    private void awaitTurn(Duration apart) {
+    private void awaitStartSlot(Duration interval) {
         try {
-            turn.lockInterruptibly();
-            Thread.sleep(Math.max(0, nextTurn - System.nanoTime()) / 1_000_000);
-            nextTurn = System.nanoTime() + apart.toNanos();
+            startLock.lockInterruptibly();
+            Thread.sleep(Math.max(0, nextStartNanos - System.nanoTime()) / 1_000_000);
+            nextStartNanos = System.nanoTime() + interval.toNanos();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while starting the nodes", e);
@@ -120,79 +124,81 @@ final class ContainerProvisioning implements Provisioning {
     }
 
     /** Returns the configurations of the initial nodes, plus that of the given node if it was added later. */
-    private List<Site> withAdded(Node node) {
-        List<Site> all = new ArrayList<>(environment.sites());
+    private List<NodeConfig> configsIncluding(Node node) {
+        List<NodeConfig> all = new ArrayList<>(environment.nodeConfigs());
         if (!environment.nodes().contains(node)) {
-            all.add(environment.site(node));
+            all.add(environment.nodeConfig(node));
         }
         return all;
     }
 
     @Override
-    public synchronized Site addNode() {
-        Node free = removed.poll();
-        if (free != null) {
-            return environment.site(free);
+    public synchronized NodeConfig addNode() {
+        Node reusable = removed.poll();
+        if (reusable != null) {
+            return environment.nodeConfig(reusable);
         }
-        Node node = new Node("n" + (pods.size() + 1));
+        Node node = new Node("n" + (sidecars.size() + 1));
         try {
-            pods.put(node, factory.pod(node));
-            return environment.site(node);
+            sidecars.put(node, factory.sidecar(node));
+            return environment.nodeConfig(node);
         } catch (EnvironmentException e) {
             throw new FaultException("cannot add a node: " + e.getMessage(), e);
         }
     }
 
     @Override
-    public synchronized void removeNode(Node added) {
-        if (removed.contains(added)) {
+    public synchronized void removeNode(Node node) {
+        if (removed.contains(node)) {
             return;
         }
-        environment.processes().kill(added);
-        wipe(added);
-        removed.add(added);
+        environment.processes().kill(node);
+        wipe(node);
+        removed.add(node);
     }
 
     @Override
-    public long wipe(Node dead) {
-        requireDead(dead);
-        String printed = onData(dead, "du -sb " + ContainerFactory.DATA + " && rm -rf " + ContainerFactory.DATA + "/*");
+    public long wipe(Node node) {
+        requireDead(node);
+        String output =
+                runOnData(node, "du -sb " + ContainerFactory.DATA + " && rm -rf " + ContainerFactory.DATA + "/*");
         try {
-            return Long.parseLong(printed.split("\\s")[0]);
+            return Long.parseLong(output.split("\\s")[0]);
         } catch (NumberFormatException e) {
             throw new FaultException(
-                    "deleted the data of " + dead + ", but cannot parse its size from the output of du: " + printed, e);
+                    "deleted the data of " + node + ", but cannot parse its size from the output of du: " + output, e);
         }
     }
 
     @Override
     public String run(Node node, Path file, Function<String, List<String>> command) {
-        Launch inImage = options.inImage().apply(new Launch(command.apply("/" + file.getFileName()), Map.of()));
-        String image = Optional.ofNullable(made.get(node)).map(Made::image).orElse(options.image());
+        LaunchSpec inImage = options.inImage().apply(new LaunchSpec(command.apply("/" + file.getFileName()), Map.of()));
+        String image =
+                Optional.ofNullable(specs.get(node)).map(ContainerSpec::image).orElse(options.image());
         return factory.runOnce(node, image, inImage.command(), List.of(file));
     }
 
     @Override
-    public void put(Node node, Path file, String folder, String name) {
-        String to = ContainerFactory.DATA + "/" + folder;
-        var unused = onData(node, "mkdir " + to + " && cp /" + file.getFileName() + " " + to + "/" + name, file);
+    public void put(Node node, Path file, String directory, String name) {
+        String to = ContainerFactory.DATA + "/" + directory;
+        var unused = runOnData(node, "mkdir " + to + " && cp /" + file.getFileName() + " " + to + "/" + name, file);
     }
 
     @Override
-    public boolean replaceData(Node dead, String folder) {
-        requireDead(dead);
-        String others = "for each in *; do [ \"$each\" = " + folder + " ] || rm -rf \"$each\" || exit; done";
-        return onData(
-                        dead,
-                        "cd " + ContainerFactory.DATA + "; if [ -d " + folder + " ]; then " + others + " && mv "
-                                + folder + "/* . && rmdir " + folder + " && echo replaced; fi")
+    public boolean replaceData(Node node, String directory) {
+        requireDead(node);
+        String deleteOthers = "for each in *; do [ \"$each\" = " + directory + " ] || rm -rf \"$each\" || exit; done";
+        return runOnData(
+                        node,
+                        "cd " + ContainerFactory.DATA + "; if [ -d " + directory + " ]; then " + deleteOthers
+                                + " && mv " + directory + "/* . && rmdir " + directory + " && echo replaced; fi")
                 .contains("replaced");
     }
 
     /** Runs a shell command with the node's data mounted. The given files are copied to {@code /}. */
-    private String onData(Node node, String line, Path... files) {
+    private String runOnData(Node node, String line, Path... files) {
         return factory.runOnce(
-                node, options.podImage(), List.of("bash", "-c", "shopt -s dotglob; " + line), List.of(files));
+                node, options.sidecarImage(), List.of("bash", "-c", "shopt -s dotglob; " + line), List.of(files));
     }
 
     private void requireDead(Node node) {
@@ -202,7 +208,7 @@ final class ContainerProvisioning implements Provisioning {
     }
 
     @Override
-    public Optional<String> programRefusal(String program) {
+    public Optional<String> binaryUnsupportedReason(String program) {
         if (options.images().isEmpty()) {
             return Optional.of("--image fixes the image of every node; omit it, or use --env local");
         }

@@ -38,9 +38,9 @@ public final class DockerCleanup {
 
     private static final String OWNER = UUID.randomUUID().toString();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration GRACE = Duration.ofSeconds(5);
-    private static final Duration BETWEEN = Duration.ofMillis(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final DockerClient client;
 
@@ -71,24 +71,24 @@ public final class DockerCleanup {
     }
 
     private List<String> remove(List<String> labels) {
-        CompletableFuture<List<String>> removed = new CompletableFuture<>();
+        CompletableFuture<List<String>> result = new CompletableFuture<>();
         // Use a separate thread: a hung engine never responds, and interrupting the caller must not abort cleanup.
-        Thread thread = DaemonThread.start("schism-cleanup", () -> tryFor(PATIENCE, labels, removed));
+        Thread thread = DaemonThread.start("schism-cleanup", () -> removeWithRetries(TIMEOUT, labels, result));
         boolean interrupted = false;
         try {
             while (true) {
                 try {
-                    return removed.get(PATIENCE.plus(GRACE).toSeconds(), TimeUnit.SECONDS);
+                    return result.get(TIMEOUT.plus(GRACE).toSeconds(), TimeUnit.SECONDS);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
         } catch (TimeoutException e) {
             thread.interrupt();
-            throw notRemoved("the engine is not responding", e);
+            throw cleanupFailure("the engine is not responding", e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw notRemoved(String.valueOf(cause.getMessage()), cause);
+            throw cleanupFailure(String.valueOf(cause.getMessage()), cause);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -96,52 +96,52 @@ public final class DockerCleanup {
         }
     }
 
-    private static EnvironmentException notRemoved(String why, Throwable cause) {
+    private static EnvironmentException cleanupFailure(String reason, Throwable cause) {
         return new EnvironmentException(
-                "could not remove the run's containers, networks and volumes (" + why
+                "could not remove the run's containers, networks and volumes (" + reason
                         + "); run ./schism clean once the container engine responds",
                 cause);
     }
 
-    private void tryFor(Duration patience, List<String> labels, CompletableFuture<List<String>> removed) {
-        List<String> gone = new ArrayList<>();
-        long deadline = System.nanoTime() + patience.toNanos();
-        while (!removed.isDone()) {
+    private void removeWithRetries(Duration timeout, List<String> labels, CompletableFuture<List<String>> result) {
+        List<String> removed = new ArrayList<>();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!result.isDone()) {
             try {
-                removeOnce(labels, gone);
-                removed.complete(gone);
-            } catch (RuntimeException notNow) {
+                removeOnce(labels, removed);
+                result.complete(removed);
+            } catch (RuntimeException e) {
                 // The engine may be restarting. docker-java wraps a refused connection in a plain RuntimeException.
-                if (System.nanoTime() > deadline || !Polling.sleep(BETWEEN)) {
-                    removed.completeExceptionally(notNow);
+                if (System.nanoTime() > deadline || !Polling.sleep(RETRY_INTERVAL)) {
+                    result.completeExceptionally(e);
                 }
             }
         }
     }
 
-    private void removeOnce(List<String> labels, List<String> gone) {
+    private void removeOnce(List<String> labels, List<String> removed) {
         List<Container> containers = new ArrayList<>(client.listContainersCmd()
                 .withShowAll(true)
                 .withLabelFilter(labels)
                 .exec());
         containers.sort(Comparator.comparingInt(container -> removalRank(String.join(",", container.getNames()))));
         for (Container container : containers) {
-            unlessGone(() -> client.removeContainerCmd(container.getId())
+            ignoreIfMissing(() -> client.removeContainerCmd(container.getId())
                     .withForce(true)
                     .withRemoveVolumes(true)
                     .exec());
-            gone.add("container " + String.join(",", container.getNames()));
+            removed.add("container " + String.join(",", container.getNames()));
         }
         for (Network network :
                 client.listNetworksCmd().withFilter("label", labels).exec()) {
-            unlessGone(() -> client.removeNetworkCmd(network.getId()).exec());
-            gone.add("network " + network.getName());
+            ignoreIfMissing(() -> client.removeNetworkCmd(network.getId()).exec());
+            removed.add("network " + network.getName());
         }
         ListVolumesResponse volumes =
                 client.listVolumesCmd().withFilter("label", labels).exec();
         for (var volume : Optional.ofNullable(volumes.getVolumes()).orElse(List.of())) {
-            unlessGone(() -> client.removeVolumeCmd(volume.getName()).exec());
-            gone.add("volume " + volume.getName());
+            ignoreIfMissing(() -> client.removeVolumeCmd(volume.getName()).exec());
+            removed.add("volume " + volume.getName());
         }
     }
 
@@ -161,10 +161,10 @@ public final class DockerCleanup {
         return Map.of(DockerEngine.RUN_LABEL, run, OWNER_LABEL, OWNER);
     }
 
-    private static void unlessGone(Runnable removal) {
+    private static void ignoreIfMissing(Runnable removal) {
         try {
             removal.run();
-        } catch (NotFoundException gone) {
+        } catch (NotFoundException removed) {
             return; // removed concurrently
         } catch (DockerException e) {
             if (!String.valueOf(e.getMessage()).contains("already in progress")) {

@@ -36,7 +36,7 @@ public final class DockerEngine {
     static final String RUN_LABEL = "io.schism.run";
 
     private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
-    private static final Duration PULLED = Duration.ofMinutes(5);
+    private static final Duration PULL_TIMEOUT = Duration.ofMinutes(5);
 
     private final DockerClient client;
 
@@ -50,25 +50,26 @@ public final class DockerEngine {
      * @throws EnvironmentException if no engine is available, or if Testcontainers would have to pull its Ryuk image
      */
     public static DockerEngine connect() {
-        Optional<String> refusal = refusal();
-        if (refusal.isPresent()) {
-            throw new EnvironmentException("--env docker: " + refusal.get());
+        Optional<String> unsupportedReason = unsupportedReason();
+        if (unsupportedReason.isPresent()) {
+            throw new EnvironmentException("--env docker: " + unsupportedReason.get());
         }
         return new DockerEngine(DockerClientFactory.lazyClient());
     }
 
     /** Returns why no engine is usable, with a hint, or empty if one is. */
-    public static Optional<String> refusal() {
+    public static Optional<String> unsupportedReason() {
         // Reject a remote address first: Testcontainers retries an unreachable one for minutes.
-        Optional<String> elsewhere =
-                Optional.ofNullable(System.getenv("DOCKER_HOST")).flatMap(EngineLimits::ofHost);
-        if (elsewhere.isPresent()) {
-            return elsewhere;
+        Optional<String> remote =
+                Optional.ofNullable(System.getenv("DOCKER_HOST")).flatMap(EngineLimits::checkAddress);
+        if (remote.isPresent()) {
+            return remote;
         }
         try {
-            Optional<String> reaper = reaperRefusal(System.getenv(RYUK_DISABLED), ryukImage(), DockerEngine::present);
-            if (reaper.isPresent()) {
-                return reaper;
+            Optional<String> ryukProblem =
+                    ryukUnsupportedReason(System.getenv(RYUK_DISABLED), ryukImage(), DockerEngine::hasImage);
+            if (ryukProblem.isPresent()) {
+                return ryukProblem;
             }
             if (DockerClientFactory.instance().isDockerAvailable()) {
                 return Optional.empty();
@@ -79,8 +80,8 @@ public final class DockerEngine {
         return Optional.of(noEngine("the engine is not responding"));
     }
 
-    private static String noEngine(String why) {
-        return "no container engine is available (" + why.lines().findFirst().orElse("")
+    private static String noEngine(String reason) {
+        return "no container engine is available (" + reason.lines().findFirst().orElse("")
                 + "); start one (Debian: apt-get install docker.io; dockerd) or point DOCKER_HOST at it";
     }
 
@@ -112,34 +113,34 @@ public final class DockerEngine {
      * @throws EnvironmentException if the pull fails; Testcontainers on its own would retry for minutes
      */
     public void requireImage(String reference) {
-        lacking(reference, PULLED).ifPresent(why -> {
+        pullIfMissing(reference, PULL_TIMEOUT).ifPresent(reason -> {
             throw new EnvironmentException("image " + reference + " is not available locally and cannot be pulled ("
-                    + why + "); pull it manually, or omit --image to build an image from local binaries");
+                    + reason + "); pull it manually, or omit --image to build an image from local binaries");
         });
     }
 
     /**
      * Pulls an image if it is missing. Returns why the pull failed, or empty if the image is available.
      *
-     * @param answer the timeout for the registry's first response
+     * @param responseTimeout the timeout for the registry's first response
      */
-    public Optional<String> lacking(String reference, Duration answer) {
+    public Optional<String> pullIfMissing(String reference, Duration responseTimeout) {
         try {
             client.inspectImageCmd(reference).exec();
             return Optional.empty();
-        } catch (NotFoundException absent) {
-            return pull(reference, answer);
+        } catch (NotFoundException e) {
+            return pull(reference, responseTimeout);
         }
     }
 
-    private Optional<String> pull(String reference, Duration answer) {
-        try (Pull pull = client.pullImageCmd(reference).exec(new Pull())) {
-            if (!pull.heard.await(answer.toMillis(), TimeUnit.MILLISECONDS)) {
-                return Optional.of("the registry did not respond within " + answer.toSeconds() + " s");
+    private Optional<String> pull(String reference, Duration responseTimeout) {
+        try (PullCallback pull = client.pullImageCmd(reference).exec(new PullCallback())) {
+            if (!pull.firstResponse.await(responseTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                return Optional.of("the registry did not respond within " + responseTimeout.toSeconds() + " s");
             }
-            return pull.awaitCompletion(PULLED.toMillis(), TimeUnit.MILLISECONDS)
+            return pull.awaitCompletion(PULL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     ? Optional.empty()
-                    : Optional.of("the pull timed out after " + PULLED.toMinutes() + " min");
+                    : Optional.of("the pull timed out after " + PULL_TIMEOUT.toMinutes() + " min");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while pulling image " + reference, e);
@@ -149,25 +150,25 @@ public final class DockerEngine {
     }
 
     /** A pull callback that signals the registry's first response, including an error. */
-    private static final class Pull extends PullImageResultCallback {
-        private final CountDownLatch heard = new CountDownLatch(1);
+    private static final class PullCallback extends PullImageResultCallback {
+        private final CountDownLatch firstResponse = new CountDownLatch(1);
 
         @Override
         public void onNext(PullResponseItem item) {
             super.onNext(item);
-            heard.countDown();
+            firstResponse.countDown();
         }
 
         @Override
-        public void onError(Throwable trouble) {
-            super.onError(trouble);
-            heard.countDown();
+        public void onError(Throwable error) {
+            super.onError(error);
+            firstResponse.countDown();
         }
 
         @Override
         public void onComplete() {
             super.onComplete();
-            heard.countDown();
+            firstResponse.countDown();
         }
     }
 
@@ -177,7 +178,7 @@ public final class DockerEngine {
      * @return the command's output
      * @throws EnvironmentException if the command cannot be started, fails, or times out
      */
-    public String ask(String image, List<String> command) {
+    public String runCommand(String image, List<String> command) {
         String run = "query-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
         try {
             return new OneShotContainers(client, run)
@@ -202,10 +203,10 @@ public final class DockerEngine {
      *
      * @param disabled the value of {@code TESTCONTAINERS_RYUK_DISABLED}
      * @param image the Ryuk image
-     * @param present tests whether the engine has an image
+     * @param hasImage tests whether the engine has an image
      */
-    static Optional<String> reaperRefusal(@Nullable String disabled, String image, Predicate<String> present) {
-        if (Boolean.parseBoolean(disabled) || present.test(image)) {
+    static Optional<String> ryukUnsupportedReason(@Nullable String disabled, String image, Predicate<String> hasImage) {
+        if (Boolean.parseBoolean(disabled) || hasImage.test(image)) {
             return Optional.empty();
         }
         return Optional.of("Testcontainers needs the Ryuk image " + image + ", which the engine does not have; set "
@@ -218,12 +219,12 @@ public final class DockerEngine {
     }
 
     /** Checks for an image with a separate client, because the Testcontainers client would start Ryuk first. */
-    private static boolean present(String image) {
-        TransportConfig place = DockerClientFactory.instance().getTransportConfig();
-        try (DockerClient own = DockerClientProviderStrategy.getClientForConfig(place)) {
-            own.inspectImageCmd(image).exec();
+    private static boolean hasImage(String image) {
+        TransportConfig transport = DockerClientFactory.instance().getTransportConfig();
+        try (DockerClient separateClient = DockerClientProviderStrategy.getClientForConfig(transport)) {
+            separateClient.inspectImageCmd(image).exec();
             return true;
-        } catch (NotFoundException absent) {
+        } catch (NotFoundException e) {
             return false;
         } catch (DockerException | IOException e) {
             throw new IllegalStateException("the engine is not responding: " + e.getMessage(), e);
@@ -246,16 +247,16 @@ public final class DockerEngine {
          * @param cgroupDriver the engine's cgroup driver, or {@code none} if it cannot limit resources
          */
         static EngineLimits of(URI host, List<String> security, String cgroupDriver) {
-            boolean elsewhere = elsewhere(host);
-            Optional<String> users = security.stream()
+            boolean remote = remote(host);
+            Optional<String> userNamespace = security.stream()
                     .filter(option -> option.contains("rootless") || option.contains("userns"))
                     .findFirst();
             return new EngineLimits(
-                    elsewhere ? Optional.of(unreachable(host)) : Optional.empty(),
-                    elsewhere
+                    remote ? Optional.of(remoteEngineMessage(host)) : Optional.empty(),
+                    remote
                             ? Optional.of("the container engine at " + host
                                     + " runs on another machine and cannot see local mounts; use a local engine")
-                            : users.map(option -> "the container engine runs in a user namespace (" + option
+                            : userNamespace.map(option -> "the container engine runs in a user namespace (" + option
                                     + ") and cannot access this host's FUSE mounts; use an engine that runs as root"),
                     cgroupDriver.equals("none")
                             ? Optional.of(
@@ -269,11 +270,11 @@ public final class DockerEngine {
          * Checks the address alone, without connecting. Returns why the engine is unusable, or empty if it may be
          * usable.
          */
-        static Optional<String> ofHost(String address) {
+        static Optional<String> checkAddress(String address) {
             try {
                 URI host = new URI(address);
-                boolean shell = "ssh".equals(host.getScheme());
-                return shell || elsewhere(host) ? Optional.of(unreachable(host)) : Optional.empty();
+                boolean overSsh = "ssh".equals(host.getScheme());
+                return overSsh || remote(host) ? Optional.of(remoteEngineMessage(host)) : Optional.empty();
             } catch (URISyntaxException malformed) {
                 return Optional.of("DOCKER_HOST (" + address
                         + ") is not a valid address; use unix:///PATH or tcp://127.0.0.1:PORT");
@@ -281,13 +282,13 @@ public final class DockerEngine {
         }
 
         /** Returns the message explaining why clients cannot reach the nodes of a remote engine. */
-        static String unreachable(URI host) {
+        static String remoteEngineMessage(URI host) {
             return "the container engine at " + host
                     + " runs on another machine and publishes node ports only on that machine's loopback interface;"
                     + " run Schism there, or use a local engine";
         }
 
-        private static boolean elsewhere(URI host) {
+        private static boolean remote(URI host) {
             String name = host.getHost();
             if (name == null || "unix".equals(host.getScheme()) || "npipe".equals(host.getScheme())) {
                 return false; // a local socket or named pipe

@@ -7,11 +7,11 @@ import io.schism.harness.environment.CpuLimits;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Launcher;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
 import io.schism.harness.environment.docker.DockerEngine.EngineLimits;
 import io.schism.harness.environment.docker.image.LocalImages;
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.harness.environment.network.ContainerNetwork;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
@@ -50,10 +50,10 @@ public final class DockerEnvironment implements Environment {
     private final DockerClient client;
     private final DockerOptions options;
     private final Optional<NodeDisks> disks;
-    private final DockerCleanup sweep;
+    private final DockerCleanup cleanup;
     private final ContainerFactory factory;
-    private final ExecutorService parallel;
-    private final Map<Node, Pod> pods = new ConcurrentHashMap<>();
+    private final ExecutorService executor;
+    private final Map<Node, Sidecar> sidecars = new ConcurrentHashMap<>();
     /** Completes with the reason if the nodes are permanently lost. Cancelled when the run ends. */
     private final CompletableFuture<String> lost = new CompletableFuture<>();
 
@@ -64,10 +64,10 @@ public final class DockerEnvironment implements Environment {
     private final HostProcesses host;
     private final Tracers tracers;
     private final VdsoClocks clocks;
-    private final FreezeControl freezing;
+    private final FreezeControl freezeControl;
     private final ContainerLimits limits;
     private final CpuLimits cpu;
-    private volatile Set<Control<?>> needs = Set.of();
+    private volatile Set<Control<?>> requiredControls = Set.of();
 
     private DockerEnvironment(
             DockerEngine engine,
@@ -78,27 +78,28 @@ public final class DockerEnvironment implements Environment {
         this.client = engine.client();
         this.options = options;
         this.disks = disks;
-        this.sweep = new DockerCleanup(engine);
+        this.cleanup = new DockerCleanup(engine);
         this.nodes = IntStream.rangeClosed(1, options.nodes())
                 .mapToObj(number -> new Node("n" + number))
                 .toList();
-        this.parallel = Executors.newFixedThreadPool(options.nodes(), DaemonThread.named("schism-docker"));
-        this.factory = new ContainerFactory(client, options, disks, node -> lost.complete(gone(node)));
-        onEach(node -> pods.put(node, factory.pod(node)));
+        this.executor = Executors.newFixedThreadPool(options.nodes(), DaemonThread.named("schism-docker"));
+        this.factory = new ContainerFactory(client, options, disks, node -> lost.complete(sidecarExitMessage(node)));
+        forEachInParallel(node -> sidecars.put(node, factory.sidecar(node)));
         Freezer freezer = new Freezer(client);
         this.host = host;
-        this.tracers = new Tracers(client, factory, freezer, host, this::pod);
-        this.containers = new ContainerProvisioning(this, options, factory, pods, this::saveLog);
-        this.processes = new ContainerProcesses(client, freezer, host, this::pod, containers::renewed, this::started);
+        this.tracers = new Tracers(client, factory, freezer, host, this::sidecar);
+        this.containers = new ContainerProvisioning(this, options, factory, sidecars, this::saveLog);
+        this.processes = new ContainerProcesses(
+                client, freezer, host, this::sidecar, containers::recreateIfNeeded, this::onNodeStart);
         this.clocks = new VdsoClocks(
-                node -> processes.pid(node).map(pid -> tracers.into(node, pid)),
-                processes::undisturbed,
-                () -> engineLimits.control().or(() -> tracers.refusal(nodes.get(0))),
-                options.monotonicRefusal());
-        this.freezing = processes.freezer(engineLimits.control());
-        this.limits = new ContainerLimits(client, this::pod, engineLimits.control());
+                node -> processes.pid(node).map(pid -> tracers.attach(node, pid)),
+                processes::withNodeLock,
+                () -> engineLimits.control().or(() -> tracers.unsupportedReason(nodes.get(0))),
+                options.monotonicUnsupportedReason());
+        this.freezeControl = processes.freezer(engineLimits.control());
+        this.limits = new ContainerLimits(client, this::sidecar, engineLimits.control());
         this.cpu = new CpuLimits(limits::quotas);
-        this.network = new ContainerNetwork(nodes, this::pod, factory.gateway(), LocalImages.shaper(), parallel);
+        this.network = new ContainerNetwork(nodes, this::sidecar, factory.gateway(), LocalImages.shaper(), executor);
     }
 
     /**
@@ -128,11 +129,11 @@ public final class DockerEnvironment implements Environment {
     static DockerEnvironment create(
             DockerEngine engine, DockerOptions options, Optional<NodeDisks> disks, HostProcesses host) {
         EngineLimits limits = engine.limits();
-        limits.clients().ifPresent(why -> {
-            throw new EnvironmentException("--env docker: " + why);
+        limits.clients().ifPresent(reason -> {
+            throw new EnvironmentException("--env docker: " + reason);
         });
         engine.requireImage(options.image());
-        engine.requireImage(options.podImage());
+        engine.requireImage(options.sidecarImage());
         try {
             return new DockerEnvironment(engine, options, disks, limits, host);
         } catch (RuntimeException e) {
@@ -155,17 +156,17 @@ public final class DockerEnvironment implements Environment {
     }
 
     @Override
-    public List<Site> sites() {
-        return nodes.stream().map(this::site).toList();
+    public List<NodeConfig> nodeConfigs() {
+        return nodes.stream().map(this::nodeConfig).toList();
     }
 
-    Site site(Node node) {
-        return new Site(
+    NodeConfig nodeConfig(Node node) {
+        return new NodeConfig(
                 node,
                 "0.0.0.0",
                 DockerOptions.PEER_PORT,
                 DockerOptions.CLIENT_PORT,
-                pod(node).address(),
+                sidecar(node).address(),
                 ContainerFactory.DATA,
                 "/tmp",
                 OptionalInt.empty());
@@ -173,12 +174,12 @@ public final class DockerEnvironment implements Environment {
 
     @Override
     public void prepare(Set<Control<?>> controls) {
-        needs = Set.copyOf(controls);
-        if (needs.contains(Control.LINKS) || needs.contains(Control.PACKETS)) {
-            onEach(network::prepareCuts);
+        requiredControls = Set.copyOf(controls);
+        if (requiredControls.contains(Control.LINKS) || requiredControls.contains(Control.PACKETS)) {
+            forEachInParallel(network::preparePartitions);
         }
-        if (needs.contains(Control.PACKETS)) {
-            onEach(network::preparePackets);
+        if (requiredControls.contains(Control.PACKETS)) {
+            forEachInParallel(network::preparePackets);
         }
     }
 
@@ -186,9 +187,9 @@ public final class DockerEnvironment implements Environment {
     public void start(Launcher launcher) {
         disks.ifPresent(all -> all.files(launcher.dataFiles()));
         containers.launcher(launcher);
-        onEach(node -> {
-            containers.renewed(node);
-            if (needs.contains(Control.CLOCKS)) {
+        forEachInParallel(node -> {
+            containers.recreateIfNeeded(node);
+            if (requiredControls.contains(Control.CLOCKS)) {
                 clocks.prepare(node);
             }
         });
@@ -196,7 +197,7 @@ public final class DockerEnvironment implements Environment {
 
     @Override
     public InetSocketAddress clientAddress(Node node) {
-        return new InetSocketAddress("127.0.0.1", pod(node).clientPort());
+        return new InetSocketAddress("127.0.0.1", sidecar(node).clientPort());
     }
 
     @Override
@@ -216,7 +217,7 @@ public final class DockerEnvironment implements Environment {
 
     @Override
     public Optional<FreezeControl> freezer() {
-        return Optional.of(freezing);
+        return Optional.of(freezeControl);
     }
 
     @Override
@@ -240,7 +241,7 @@ public final class DockerEnvironment implements Environment {
     }
 
     @Override
-    public Optional<String> lost() {
+    public Optional<String> lossReason() {
         return lost.isDone() && !lost.isCancelled() ? Optional.of(lost.join()) : Optional.empty();
     }
 
@@ -250,19 +251,19 @@ public final class DockerEnvironment implements Environment {
     }
 
     /** Explains the exit of a sidecar, which only sleeps and never exits on its own. */
-    private static String gone(Node node) {
+    private static String sidecarExitMessage(Node node) {
         return "the sidecar of " + node
                 + " exited during the run: the container engine was restarted or stopped, or the container was removed";
     }
 
-    private void started(Node node) {
-        cpu.renew(node);
+    private void onNodeStart(Node node) {
+        cpu.reapply(node);
         clocks.started(node);
-        if (needs.contains(Control.CLOCKS)) {
-            parallel.execute(() -> {
+        if (requiredControls.contains(Control.CLOCKS)) {
+            executor.execute(() -> {
                 try {
                     clocks.prepare(node);
-                } catch (FaultException tooEarly) {
+                } catch (FaultException e) {
                     return; // the next clock fault retries and reports the error
                 }
             });
@@ -271,21 +272,21 @@ public final class DockerEnvironment implements Environment {
 
     @Override
     public String logTail(Node node, int lines) {
-        return ContainerLogs.tail(client, pod(node).container(), lines);
+        return ContainerLogs.tail(client, sidecar(node).container(), lines);
     }
 
     @Override
     public void close() {
         lost.cancel(false);
-        containers.end();
+        containers.shutdown();
         saveLogs();
-        pods.values().forEach(pod -> pod.shell().close());
+        sidecars.values().forEach(sidecar -> sidecar.shell().close());
         tracers.close();
         host.close();
         network.close();
-        parallel.shutdownNow();
+        executor.shutdownNow();
         try {
-            sweep.removeOwn(options.run());
+            cleanup.removeOwn(options.run());
         } finally {
             disks.ifPresent(NodeDisks::discard);
         }
@@ -293,11 +294,11 @@ public final class DockerEnvironment implements Environment {
 
     /** Saves the logs of all nodes, giving up after a timeout if the engine hangs. */
     private void saveLogs() {
-        CompletableFuture<?>[] saved = pods.keySet().stream()
-                .map(node -> CompletableFuture.runAsync(() -> saveLog(node), parallel))
+        CompletableFuture<?>[] saved = sidecars.keySet().stream()
+                .map(node -> CompletableFuture.runAsync(() -> saveLog(node), executor))
                 .toArray(CompletableFuture<?>[]::new);
         try {
-            CompletableFuture.allOf(saved).get(2 * ContainerLogs.SECONDS, TimeUnit.SECONDS);
+            CompletableFuture.allOf(saved).get(2 * ContainerLogs.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException lost) {
@@ -306,30 +307,30 @@ public final class DockerEnvironment implements Environment {
     }
 
     private void saveLog(Node node) {
-        ContainerLogs.save(client, pod(node).container(), options.logs().resolve(node.name()));
+        ContainerLogs.save(client, sidecar(node).container(), options.logs().resolve(node.name()));
     }
 
-    Pod pod(Node node) {
-        Pod pod = pods.get(node);
-        if (pod == null) {
+    Sidecar sidecar(Node node) {
+        Sidecar sidecar = sidecars.get(node);
+        if (sidecar == null) {
             throw new EnvironmentException("unknown node " + node + "; this run has " + nodes);
         }
-        return pod;
+        return sidecar;
     }
 
     /**
      * Runs a step for all nodes in parallel. Waits for all of them even if one fails, so that no container is created
      * after cleanup.
      */
-    private void onEach(Consumer<Node> step) {
+    private void forEachInParallel(Consumer<Node> step) {
         try {
             CompletableFuture.allOf(nodes.stream()
-                            .map(node -> CompletableFuture.runAsync(() -> step.accept(node), parallel))
+                            .map(node -> CompletableFuture.runAsync(() -> step.accept(node), executor))
                             .toArray(CompletableFuture<?>[]::new))
                     .join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof EnvironmentException known
-                    ? known
+            throw e.getCause() instanceof EnvironmentException environmentException
+                    ? environmentException
                     : new EnvironmentException("cannot set up the containers: " + e.getCause(), e);
         }
     }

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.docker;
 
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -11,21 +11,21 @@ import java.util.function.UnaryOperator;
  * @param run the run's name, attached as a label to every resource
  * @param nodes the number of nodes, at least 1
  * @param image the node image
- * @param podImage the sidecar image
+ * @param sidecarImage the sidecar image
  * @param inImage translates a local command line to its equivalent inside the image
  * @param logs the directory that receives one log subdirectory per node
  * @param images maps each binary that nodes may be restarted with to its image; empty if the image is fixed
- * @param monotonicRefusal why the system's monotonic clock must not be skewed, or empty if it may be
+ * @param monotonicUnsupportedReason why the system's monotonic clock must not be skewed, or empty if it may be
  */
 public record DockerOptions(
         String run,
         int nodes,
         String image,
-        String podImage,
-        UnaryOperator<Launch> inImage,
+        String sidecarImage,
+        UnaryOperator<LaunchSpec> inImage,
         Path logs,
         Optional<UnaryOperator<String>> images,
-        Optional<String> monotonicRefusal) {
+        Optional<String> monotonicUnsupportedReason) {
     /** The client port inside the containers. */
     static final int CLIENT_PORT = 2379;
     /** The peer port inside the containers. */

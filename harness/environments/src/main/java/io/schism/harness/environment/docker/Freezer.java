@@ -41,7 +41,7 @@ final class Freezer {
         try {
             client.pauseContainerCmd(container).exec();
             return true;
-        } catch (NotModifiedException there) {
+        } catch (NotModifiedException e) {
             return false; // frozen concurrently
         } catch (DockerException e) {
             throw failed("freeze", container, e);
@@ -52,7 +52,7 @@ final class Freezer {
     void thaw(String container) {
         try {
             client.unpauseContainerCmd(container).exec();
-        } catch (NotModifiedException there) {
+        } catch (NotModifiedException e) {
             return; // thawed concurrently
         } catch (DockerException e) {
             if (frozen(container)) {
@@ -61,9 +61,9 @@ final class Freezer {
         }
     }
 
-    private static FaultException failed(String what, String container, DockerException e) {
+    private static FaultException failed(String action, String container, DockerException e) {
         return new FaultException(
-                "could not " + what + " container " + container + ": "
+                "could not " + action + " container " + container + ": "
                         + String.valueOf(e.getMessage()).strip(),
                 e);
     }

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.docker;
 
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.harness.environment.process.ProcessTable;
 import io.schism.harness.environment.process.Shell;
 import io.schism.harness.environment.process.Signals;
@@ -33,7 +33,7 @@ final class HostProcesses implements AutoCloseable {
     }
 
     /** Returns an instance that sees no processes, as with a remote engine. */
-    static HostProcesses unseen() {
+    static HostProcesses invisible() {
         return new HostProcesses(false);
     }
 
@@ -41,17 +41,17 @@ final class HostProcesses implements AutoCloseable {
      * Returns whether all threads of a process are stopped.
      *
      * @param pid the PID reported by the engine
-     * @param pod identifies the expected container; with a remote engine, the PID may belong to an unrelated local
+     * @param sidecar identifies the expected container; with a remote engine, the PID may belong to an unrelated local
      *     process
      * @return empty if the process is not visible from this host
      */
-    Optional<Boolean> stopped(long pid, Pod pod) {
+    Optional<Boolean> isStopped(long pid, Sidecar sidecar) {
         try {
-            if (!sees(pid, pod)) {
+            if (!isVisible(pid, sidecar)) {
                 return Optional.empty();
             }
             return Optional.of(table.state(pid) == 'T');
-        } catch (IOException unseen) {
+        } catch (IOException invisible) {
             return Optional.empty();
         }
     }
@@ -61,39 +61,41 @@ final class HostProcesses implements AutoCloseable {
      *
      * @return whether the signal was sent; if not, the caller must send it through the engine
      */
-    synchronized boolean signal(String name, long pid, Pod pod) {
+    synchronized boolean signal(String name, long pid, Sidecar sidecar) {
         try {
-            if (!sees(pid, pod)) {
+            if (!isVisible(pid, sidecar)) {
                 return false;
             }
-            Signals open = signals;
-            if (open == null) {
-                open = new Signals(Shell.ofThisMachine());
-                signals = open;
+            Signals sender = signals;
+            if (sender == null) {
+                sender = new Signals(Shell.ofThisMachine());
+                signals = sender;
             }
-            return open.send(name, pid);
-        } catch (IOException | FaultException unseen) {
+            return sender.send(name, pid);
+        } catch (IOException | FaultException invisible) {
             return false;
         }
     }
 
-    private boolean sees(long pid, Pod pod) throws IOException {
-        if (!visible || pod.container().isEmpty()) {
+    private boolean isVisible(long pid, Sidecar sidecar) throws IOException {
+        if (!visible || sidecar.container().isEmpty()) {
             return false;
         }
         Path process = Path.of("/proc", String.valueOf(pid));
-        return Files.readString(process.resolve("cgroup")).contains(pod.container())
-                || Files.readString(process.resolve("mountinfo")).lines().anyMatch(mount -> hostsFileOf(mount, pod));
+        return Files.readString(process.resolve("cgroup")).contains(sidecar.container())
+                || Files.readString(process.resolve("mountinfo"))
+                        .lines()
+                        .anyMatch(mount -> isHostsFileMount(mount, sidecar));
     }
 
     /**
      * Returns whether a {@code mountinfo} line is the {@code /etc/hosts} mount that a node shares with its sidecar.
      * With a rootless engine that has no cgroups, this is the only way to identify a process's container.
      */
-    private static boolean hostsFileOf(String mount, Pod pod) {
+    private static boolean isHostsFileMount(String mount, Sidecar sidecar) {
         String[] fields = mount.split(" ", 6); // mount ID, parent ID, device, root, mount point
         return fields.length > 5
-                && fields[3].endsWith("/containers/" + pod.side() + "/hosts")
+                && fields[3].endsWith("/containers/" + sidecar.sidecarId() + "/hosts")
                 && fields[4].equals("/etc/hosts");
     }
 

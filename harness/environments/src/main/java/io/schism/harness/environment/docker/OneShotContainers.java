@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /** Runs programs to completion, each in a temporary container without a network. Thread-safe. */
 final class OneShotContainers {
-    private static final int SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 20;
 
     private final DockerClient client;
     private final String run;
@@ -30,21 +30,22 @@ final class OneShotContainers {
     /**
      * Runs a program to completion.
      *
-     * @param who a label, such as the node name, used in the container name and in messages
-     * @param rights supplies the container's mounts and capabilities; networking is always disabled
+     * @param label a label, such as the node name, used in the container name and in messages
+     * @param hostConfig supplies the container's mounts and capabilities; networking is always disabled
      * @param files local files to copy into the container's root directory
      * @return the program's output
      * @throws FaultException if the program fails or times out
      */
-    String run(String who, String image, List<String> command, Supplier<HostConfig> rights, List<Path> files) {
+    String run(String label, String image, List<String> command, Supplier<HostConfig> hostConfig, List<Path> files) {
         String container = "";
-        String what = "one-shot container for " + who + " (" + String.join(" ", command) + ")";
+        String description = "one-shot container for " + label + " (" + String.join(" ", command) + ")";
         try {
             container = client.createContainerCmd(image)
-                    .withName("schism-" + run + "-" + who + "-once-" + count.incrementAndGet())
+                    .withName("schism-" + run + "-" + label + "-once-" + count.incrementAndGet())
                     .withLabels(DockerCleanup.labels(run))
                     .withEntrypoint(command)
-                    .withHostConfig(rights.get().withNetworkMode("none").withSecurityOpts(List.of("no-new-privileges")))
+                    .withHostConfig(
+                            hostConfig.get().withNetworkMode("none").withSecurityOpts(List.of("no-new-privileges")))
                     .exec()
                     .getId();
             for (Path file : files) {
@@ -56,31 +57,31 @@ final class OneShotContainers {
             client.startContainerCmd(container).exec();
             int status = client.waitContainerCmd(container)
                     .exec(new WaitContainerResultCallback())
-                    .awaitStatusCode(SECONDS, TimeUnit.SECONDS);
-            String printed = ContainerLogs.all(client, container);
+                    .awaitStatusCode(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            String output = ContainerLogs.all(client, container);
             if (status != 0) {
-                throw new FaultException(what + " failed with exit code " + status + ": "
-                        + printed.substring(printed.lastIndexOf('\n') + 1));
+                throw new FaultException(description + " failed with exit code " + status + ": "
+                        + output.substring(output.lastIndexOf('\n') + 1));
             }
-            return printed;
+            return output;
         } catch (DockerException | DockerClientException | EnvironmentException e) {
             throw new FaultException(
-                    what + " failed: " + String.valueOf(e.getMessage()).strip(), e);
+                    description + " failed: " + String.valueOf(e.getMessage()).strip(), e);
         } finally {
             if (!container.isEmpty()) {
-                discard(client, container);
+                removeIfExists(client, container);
             }
         }
     }
 
     /** Removes a container by name or ID, if it exists. */
-    static void discard(DockerClient client, String container) {
+    static void removeIfExists(DockerClient client, String container) {
         try {
             client.removeContainerCmd(container)
                     .withForce(true)
                     .withRemoveVolumes(true)
                     .exec();
-        } catch (NotFoundException gone) {
+        } catch (NotFoundException e) {
             return; // already removed
         } catch (DockerException e) {
             throw new FaultException("could not remove container " + container + ": " + e.getMessage(), e);

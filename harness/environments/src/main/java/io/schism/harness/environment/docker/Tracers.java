@@ -4,8 +4,8 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.harness.clock.TargetProcess;
 import io.schism.harness.clock.VdsoProbe;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.docker.pod.ExecSession;
-import io.schism.harness.environment.docker.pod.Pod;
+import io.schism.harness.environment.docker.sidecar.ExecSession;
+import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.harness.environment.machine.MachineShell;
 import io.schism.harness.environment.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
@@ -26,9 +26,9 @@ final class Tracers {
     private final ContainerFactory factory;
     private final Freezer freezer;
     private final HostProcesses host;
-    private final Function<Node, Pod> pods;
+    private final Function<Node, Sidecar> sidecars;
     private final Map<Node, Tracer> tracers = new ConcurrentHashMap<>();
-    private Optional<String> refusal = Optional.empty();
+    private Optional<String> unsupportedReason = Optional.empty();
     private boolean probed;
 
     Tracers(
@@ -36,30 +36,31 @@ final class Tracers {
             ContainerFactory factory,
             Freezer freezer,
             HostProcesses host,
-            Function<Node, Pod> pods) {
+            Function<Node, Sidecar> sidecars) {
         this.client = client;
         this.factory = factory;
         this.freezer = freezer;
         this.host = host;
-        this.pods = pods;
+        this.sidecars = sidecars;
     }
 
     /**
      * Returns why tracers cannot access process memory here, or empty if they can. Probes the node's sidecar once and
      * caches the result.
      */
-    synchronized Optional<String> refusal(Node node) {
+    synchronized Optional<String> unsupportedReason(Node node) {
         if (!probed) {
-            refusal = probe(node);
+            unsupportedReason = probe(node);
             probed = true;
         }
-        return refusal;
+        return unsupportedReason;
     }
 
     private Optional<String> probe(Node node) {
-        String side = pods.apply(node).side();
-        try (Tracer tracer = new Tracer(factory.tracer(node + "-probe", side), 0)) {
-            return VdsoProbe.refusal(new TracedProcess(pods.apply(node).in(side), 0, tracer.shell, freezer, host));
+        String sidecarId = sidecars.apply(node).sidecarId();
+        try (Tracer tracer = new Tracer(factory.startTracer(node + "-probe", sidecarId), 0)) {
+            return VdsoProbe.unsupportedReason(
+                    new TracedProcess(sidecars.apply(node).withContainer(sidecarId), 0, tracer.shell, freezer, host));
         } catch (EnvironmentException | FaultException e) {
             return Optional.of("a container with SYS_PTRACE cannot access the memory of a node (" + e.getMessage()
                     + "); use an engine that grants SYS_PTRACE, or disable clock faults");
@@ -67,18 +68,18 @@ final class Tracers {
     }
 
     /** Returns a handle to the node's process. A changed {@code pid} indicates a restart and replaces the tracer. */
-    TargetProcess into(Node node, long pid) {
-        String container = pods.apply(node).container();
-        Tracer tracer = tracers.compute(node, (name, known) -> {
-            if (known != null && known.pid == pid) {
-                return known;
+    TargetProcess attach(Node node, long pid) {
+        String container = sidecars.apply(node).container();
+        Tracer tracer = tracers.compute(node, (name, existing) -> {
+            if (existing != null && existing.pid == pid) {
+                return existing;
             }
-            if (known != null) {
-                known.close();
+            if (existing != null) {
+                existing.close();
             }
-            return new Tracer(factory.tracer(node.name(), container), pid);
+            return new Tracer(factory.startTracer(node.name(), container), pid);
         });
-        return new TracedProcess(pods.apply(node), pid, tracer.shell, freezer, host);
+        return new TracedProcess(sidecars.apply(node), pid, tracer.shell, freezer, host);
     }
 
     /** Closes the shells. The containers are removed later, with the rest of the run. */
@@ -101,7 +102,7 @@ final class Tracers {
         @Override
         public void close() {
             shell.close();
-            OneShotContainers.discard(client, container);
+            OneShotContainers.removeIfExists(client, container);
         }
     }
 
@@ -112,20 +113,20 @@ final class Tracers {
      * visible on this host (1 to 2 ms), otherwise with {@code docker pause} (about 30 ms).
      */
     private static final class TracedProcess extends ShellProcess {
-        private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+        private static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-        private final Pod pod;
+        private final Sidecar sidecar;
         private final long pid;
         private final Freezer freezer;
         private final HostProcesses host;
 
         /**
-         * @param pod identifies the container of the process
+         * @param sidecar identifies the container of the process
          * @param pid the PID on the engine's host
          */
-        TracedProcess(Pod pod, long pid, MachineShell shell, Freezer freezer, HostProcesses host) {
+        TracedProcess(Sidecar sidecar, long pid, MachineShell shell, Freezer freezer, HostProcesses host) {
             super(shell, 1);
-            this.pod = pod;
+            this.sidecar = sidecar;
             this.pid = pid;
             this.freezer = freezer;
             this.host = host;
@@ -133,28 +134,30 @@ final class Tracers {
 
         @Override
         public Stopped stop() throws IOException {
-            Optional<Boolean> before = freezer.frozen(pod.container()) ? Optional.empty() : host.stopped(pid, pod);
-            if (before.isPresent()) {
-                if (before.get()) {
+            Optional<Boolean> alreadyStopped =
+                    freezer.frozen(sidecar.container()) ? Optional.empty() : host.isStopped(pid, sidecar);
+            if (alreadyStopped.isPresent()) {
+                if (alreadyStopped.get()) {
                     return stoppedUntil(() -> {});
                 }
-                if (host.signal("STOP", pid, pod)) {
-                    Stopped stopped = stoppedUntil(() -> host.signal("CONT", pid, pod));
+                if (host.signal("STOP", pid, sidecar)) {
+                    Stopped stopped = stoppedUntil(() -> host.signal("CONT", pid, sidecar));
                     awaitStopped(stopped);
                     return stopped;
                 }
             }
-            boolean frozenByUs = freezer.freeze(pod.container());
+            boolean frozenByUs = freezer.freeze(sidecar.container());
             return stoppedUntil(() -> {
                 if (frozenByUs) {
-                    freezer.thaw(pod.container());
+                    freezer.thaw(sidecar.container());
                 }
             });
         }
 
         private void awaitStopped(Stopped stopped) throws IOException {
-            long deadline = System.nanoTime() + STOPS_WITHIN_NANOS;
-            while (!host.stopped(pid, pod).orElse(true)) { // if the process has exited, the next memory read fails
+            long deadline = System.nanoTime() + STOP_TIMEOUT_NANOS;
+            while (!host.isStopped(pid, sidecar)
+                    .orElse(true)) { // if the process has exited, the next memory read fails
                 if (System.nanoTime() > deadline) {
                     stopped.close();
                     throw new IOException(this + " did not stop within 5 s of SIGSTOP");
@@ -165,7 +168,7 @@ final class Tracers {
 
         @Override
         public String toString() {
-            return "container " + pod.container();
+            return "container " + sidecar.container();
         }
     }
 }

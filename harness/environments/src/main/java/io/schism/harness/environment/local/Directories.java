@@ -34,8 +34,8 @@ final class Directories {
 
     /** Creates the directories of an additional node. Idempotent. */
     void add(Node node) {
-        make(logs(node));
-        make(data(node));
+        create(logs(node));
+        create(data(node));
         nodes.add(node);
     }
 
@@ -45,7 +45,7 @@ final class Directories {
      * @return the total size of the deleted files, in bytes
      */
     long wipe(Node node) throws IOException {
-        Path directory = seen(node);
+        Path directory = visibleData(node);
         long bytes = 0;
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : (Iterable<Path>) files.sorted(Comparator.reverseOrder())::iterator) {
@@ -59,19 +59,19 @@ final class Directories {
     }
 
     /** Replaces the data of a node with the contents of the given subdirectory of its data directory. */
-    void replace(Node node, String folder) throws IOException {
-        Path directory = seen(node);
-        Path kept = directory.resolve(folder);
-        List<Path> content = entries(kept);
+    void replace(Node node, String subdirectory) throws IOException {
+        Path directory = visibleData(node);
+        Path replacement = directory.resolve(subdirectory);
+        List<Path> content = entries(replacement);
         for (Path entry : entries(directory)) {
-            if (!entry.equals(kept)) {
+            if (!entry.equals(replacement)) {
                 DirectoryTree.remove(entry);
             }
         }
         for (Path entry : content) {
-            Files.move(entry, directory.resolve(kept.relativize(entry)));
+            Files.move(entry, directory.resolve(replacement.relativize(entry)));
         }
-        Files.delete(kept);
+        Files.delete(replacement);
     }
 
     private static List<Path> entries(Path directory) throws IOException {
@@ -89,11 +89,11 @@ final class Directories {
     }
 
     /** Returns the data directory as the node's process sees it: the mount point of its disk, if it has one. */
-    Path seen(Node node) {
+    Path visibleData(Node node) {
         return disks.flatMap(all -> all.data(node)).orElseGet(() -> data(node));
     }
 
-    private static void make(Path directory) {
+    private static void create(Path directory) {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {

@@ -5,7 +5,7 @@ import io.schism.harness.environment.process.Shell;
 import io.schism.harness.environment.process.Signals;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Recurring;
+import io.schism.nemesis.RecurringTask;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * with a kernel quota, but look the same to clients. Thread-safe.
  */
 final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
-    private static final Duration AWAKE = Duration.ofMillis(5);
+    private static final Duration RUN_TIME = Duration.ofMillis(5);
 
     private final Function<Node, NodeProcess> processes;
     private final Shell shell;
@@ -38,21 +38,21 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return Optional.empty();
     }
 
     @Override
-    public synchronized void hold(Node node, OptionalDouble cores) {
+    public synchronized void applyLimit(Node node, OptionalDouble cores) {
         if (!closed) {
-            cycle(node).pace(cores);
+            cycle(node).setLimit(cores);
         }
     }
 
     @Override
     public synchronized long throttled(Node node) {
         Cycle cycle = cycle(node);
-        Optional.ofNullable(cycle.recurring).flatMap(Recurring::failure).ifPresent(failure -> {
+        Optional.ofNullable(cycle.recurring).flatMap(RecurringTask::failure).ifPresent(failure -> {
             throw failure;
         });
         return cycle.stops.get();
@@ -60,7 +60,7 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
 
     /** Returns the count even if an earlier limit has failed, because the new limit may work. */
     @Override
-    public synchronized OptionalLong throttledBefore(Node node) {
+    public synchronized OptionalLong baselineThrottleCount(Node node) {
         return OptionalLong.of(cycle(node).stops.get());
     }
 
@@ -81,7 +81,7 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
     @Override
     public synchronized void close() {
         for (Cycle cycle : cycles.values()) {
-            cycle.pace(OptionalDouble.empty());
+            cycle.setLimit(OptionalDouble.empty());
         }
         closed = true;
         if (signals != null) {
@@ -89,36 +89,36 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
         }
     }
 
-    /** Returns how long to stop a process after each {@link #AWAKE} period so that it uses at most {@code cores}. */
-    static Duration asleep(double cores, int processors) {
+    /** Returns how long to stop a process after each {@link #RUN_TIME} period so that it uses at most {@code cores}. */
+    static Duration stopTime(double cores, int processors) {
         double rounds = Math.max(0, processors / cores - 1);
-        return Duration.ofNanos(Math.round(AWAKE.toNanos() * rounds));
+        return Duration.ofNanos(Math.round(RUN_TIME.toNanos() * rounds));
     }
 
     private final class Cycle {
         private final NodeProcess process;
         private final AtomicLong stops = new AtomicLong();
-        private @Nullable Recurring recurring;
+        private @Nullable RecurringTask recurring;
 
         Cycle(NodeProcess process) {
             this.process = process;
         }
 
-        void pace(OptionalDouble cores) {
+        void setLimit(OptionalDouble cores) {
             if (recurring != null) {
                 recurring.close();
                 recurring = null;
             }
-            Duration asleep = cores.isEmpty() ? Duration.ZERO : asleep(cores.getAsDouble(), processors);
-            if (asleep.isZero()) {
+            Duration stopTime = cores.isEmpty() ? Duration.ZERO : stopTime(cores.getAsDouble(), processors);
+            if (stopTime.isZero()) {
                 process.endThrottling(signals());
                 return;
             }
             process.stopBriefly(signals());
-            recurring = Recurring.start("duty cycle of " + process, asleep, round -> {
+            recurring = RecurringTask.start("duty cycle of " + process, stopTime, round -> {
                 if (round > 0) {
                     process.runBriefly(signals());
-                    stayAwake();
+                    waitForRunTime();
                 }
                 if (process.stopBriefly(signals())) {
                     stops.incrementAndGet();
@@ -127,8 +127,8 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
             });
         }
 
-        private static void stayAwake() {
-            if (!Polling.sleep(AWAKE)) {
+        private static void waitForRunTime() {
+            if (!Polling.sleep(RUN_TIME)) {
                 throw new FaultException("interrupted while a throttled node was running");
             }
         }

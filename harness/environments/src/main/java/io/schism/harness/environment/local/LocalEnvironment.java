@@ -9,8 +9,8 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.environment.Launcher;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.local.proxy.LinkProxy;
 import io.schism.harness.environment.process.Shell;
@@ -57,9 +57,9 @@ public final class LocalEnvironment implements Environment {
     private final Directories directories;
     private final Ports ports;
     private final LinkProxy proxy;
-    private final Guard guard;
-    private final List<Site> sites;
-    private final Sites places;
+    private final Reaper reaper;
+    private final List<NodeConfig> sites;
+    private final NodeConfigAllocator siteAllocator;
     private final LocalProcesses processes;
     private final Provisioning provisioning;
     private final VdsoClocks clocks;
@@ -69,29 +69,30 @@ public final class LocalEnvironment implements Environment {
     private final Optional<NodeDisks> disks;
     private boolean closed;
 
-    private LocalEnvironment(LocalLayout layout, Optional<String> monotonicRefusal, Optional<NodeDisks> disks) {
+    private LocalEnvironment(
+            LocalLayout layout, Optional<String> monotonicUnsupportedReason, Optional<NodeDisks> disks) {
         this.layout = layout;
         this.disks = disks;
         directories = new Directories(layout, disks);
         ports = Ports.ofThisMachine();
         proxy = LinkProxy.of(layout.nodes(), new SplittableRandom());
-        groups = ControlGroups.ofThisMachine(layout.run());
+        groups = ControlGroups.ofThisMachine(layout.runName());
         try {
-            places = new Sites(directories, ports, proxy, layout.peerPorts(), this::running);
-            sites = places.open(layout.nodes());
+            siteAllocator = new NodeConfigAllocator(directories, ports, proxy, layout.peerPorts(), this::running);
+            sites = siteAllocator.open(layout.nodes());
             Shell shell = Shell.ofThisMachine();
-            guard = new Guard(shell, layout.nodesDirectory().toString());
-            processes = new LocalProcesses(sites, proxy, ports.holds(), shell, guard, groups, this::started);
-            provisioning = new LocalProvisioning(places, directories, processes);
+            reaper = new Reaper(shell, layout.nodesDirectory().toString());
+            processes = new LocalProcesses(sites, proxy, ports.reservesPorts(), shell, reaper, groups, this::started);
+            provisioning = new LocalProvisioning(siteAllocator, directories, processes);
             cycles = new DutyCycles(processes::of, shell);
             cpu = new CpuLimits(() -> groups.haveQuotas() ? groups.quotas() : cycles);
             clocks = new VdsoClocks(
                     node -> processes.pid(node).map(pid -> new LocalProcess(pid, () -> processes.frozen(node))),
-                    processes::undisturbed,
-                    VdsoProbe::refusal,
-                    monotonicRefusal);
+                    processes::withNodeLock,
+                    VdsoProbe::unsupportedReason,
+                    monotonicUnsupportedReason);
         } catch (EnvironmentException e) {
-            undo(e);
+            rollBack(e);
             throw e;
         }
     }
@@ -100,7 +101,7 @@ public final class LocalEnvironment implements Environment {
      * Releases ports and empty directories after a failed construction. No node has started, and the reaper exits with
      * this JVM.
      */
-    private void undo(EnvironmentException cause) {
+    private void rollBack(EnvironmentException cause) {
         proxy.close();
         ports.close();
         try {
@@ -134,14 +135,14 @@ public final class LocalEnvironment implements Environment {
     /**
      * Creates an environment like {@link #create(LocalLayout)}, with clock restrictions and disks.
      *
-     * @param monotonicRefusal why the monotonic clock of the system under test must not be skewed, or empty
+     * @param monotonicUnsupportedReason why the monotonic clock of the system under test must not be skewed, or empty
      * @param disks the nodes' disks, or empty; closed together with the environment
      * @throws EnvironmentException if the environment cannot be created; the disks are then closed
      */
     public static LocalEnvironment create(
-            LocalLayout layout, Optional<String> monotonicRefusal, Optional<NodeDisks> disks) {
+            LocalLayout layout, Optional<String> monotonicUnsupportedReason, Optional<NodeDisks> disks) {
         try {
-            return new LocalEnvironment(layout, monotonicRefusal, disks);
+            return new LocalEnvironment(layout, monotonicUnsupportedReason, disks);
         } catch (EnvironmentException e) {
             disks.ifPresent(NodeDisks::close);
             throw e;
@@ -159,7 +160,7 @@ public final class LocalEnvironment implements Environment {
     }
 
     @Override
-    public List<Site> sites() {
+    public List<NodeConfig> nodeConfigs() {
         return sites;
     }
 
@@ -169,10 +170,10 @@ public final class LocalEnvironment implements Environment {
             return;
         }
         try {
-            for (Path group : groups.places()) {
-                guard.sweep(group);
+            for (Path group : groups.paths()) {
+                reaper.watchGroup(group);
             }
-            groups.make();
+            groups.create();
         } catch (FaultException | IOException e) {
             throw new EnvironmentException(String.valueOf(e.getMessage()), e);
         }
@@ -184,7 +185,7 @@ public final class LocalEnvironment implements Environment {
         disks.ifPresent(all -> all.files(launcher.dataFiles()));
         try {
             for (Node node : layout.nodes()) {
-                if (!node.equals(layout.nodes().get(0)) && !Polling.sleep(launcher.startsApart())) {
+                if (!node.equals(layout.nodes().get(0)) && !Polling.sleep(launcher.startInterval())) {
                     throw new EnvironmentException("interrupted while starting the nodes");
                 }
                 processes.start(node);
@@ -196,7 +197,8 @@ public final class LocalEnvironment implements Environment {
 
     @Override
     public InetSocketAddress clientAddress(Node node) {
-        return places.clientAddress(node)
+        return siteAllocator
+                .clientAddress(node)
                 .orElseThrow(() -> new IllegalArgumentException("there is no node " + node + " in this cluster"));
     }
 
@@ -212,7 +214,7 @@ public final class LocalEnvironment implements Environment {
 
     @Override
     public Optional<FreezeControl> freezer() {
-        return Optional.of(groups.freezer(processes::undisturbed));
+        return Optional.of(groups.freezer(processes::withNodeLock));
     }
 
     @Override
@@ -266,41 +268,41 @@ public final class LocalEnvironment implements Environment {
             return;
         }
         closed = true;
-        List<String> left = new ArrayList<>();
-        processes.end();
+        List<String> errors = new ArrayList<>();
+        processes.preventStarts();
         try {
             cycles.close();
         } catch (FaultException e) {
-            left.add(String.valueOf(e.getMessage()));
+            errors.add(String.valueOf(e.getMessage()));
         }
         for (Node node : processes.nodes()) {
             try {
                 processes.kill(node);
             } catch (FaultException e) {
-                left.add(String.valueOf(e.getMessage()));
+                errors.add(String.valueOf(e.getMessage()));
             }
         }
         try {
             groups.close();
         } catch (FaultException e) {
-            left.add(String.valueOf(e.getMessage()));
+            errors.add(String.valueOf(e.getMessage()));
         }
-        guard.close();
+        reaper.close();
         proxy.close();
         ports.close();
         try {
             disks.ifPresent(NodeDisks::close);
         } catch (FaultException e) {
-            left.add(String.valueOf(e.getMessage()));
+            errors.add(String.valueOf(e.getMessage()));
         }
         try {
             directories.removeData();
         } catch (IOException e) {
-            left.add("could not delete the data in " + layout.dataDirectory() + " (" + e + ")");
+            errors.add("could not delete the data in " + layout.dataDirectory() + " (" + e + ")");
         }
-        proxy.defect().ifPresent(defect -> left.add(defect.message()));
-        if (!left.isEmpty()) {
-            throw new EnvironmentException("tearing down the local environment: " + String.join("; ", left));
+        proxy.defect().ifPresent(defect -> errors.add(defect.message()));
+        if (!errors.isEmpty()) {
+            throw new EnvironmentException("tearing down the local environment: " + String.join("; ", errors));
         }
     }
 }

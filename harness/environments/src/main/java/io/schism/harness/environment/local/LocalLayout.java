@@ -38,7 +38,7 @@ public record LocalLayout(List<Node> nodes, Path nodesDirectory, Path dataDirect
     }
 
     /** Returns the name of the run directory. */
-    String run() {
+    String runName() {
         Path parent = nodesDirectory.toAbsolutePath().normalize().getParent();
         return parent == null || parent.getFileName() == null
                 ? "run"

@@ -1,8 +1,8 @@
 package io.schism.harness.environment.local;
 
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.Launcher;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.local.proxy.LinkProxy;
 import io.schism.harness.environment.process.ProcessTable;
@@ -27,35 +27,35 @@ final class LocalProcesses implements ProcessControl {
     /** The file that collects a node's stdout and stderr across restarts. */
     static final String LOG = "output.log";
 
-    private final List<Site> sites;
+    private final List<NodeConfig> sites;
     private final LinkProxy proxy;
     private final boolean closesPorts;
     private final ControlGroups groups;
-    private final Function<Site, NodeProcess> maker;
-    private final Map<Node, Site> homes = new ConcurrentHashMap<>();
+    private final Function<NodeConfig, NodeProcess> processFactory;
+    private final Map<Node, NodeConfig> sitesByNode = new ConcurrentHashMap<>();
     private final Map<Node, NodeProcess> processes = new ConcurrentSkipListMap<>();
-    private final Consumer<Node> started;
+    private final Consumer<Node> onStarted;
     private volatile @Nullable Launcher launcher;
 
     /** Creates the control. {@code started} is called after every start, once the node's program is running. */
     LocalProcesses(
-            List<Site> sites,
+            List<NodeConfig> sites,
             LinkProxy proxy,
             boolean closesPorts,
             Shell shell,
-            Guard guard,
+            Reaper reaper,
             ControlGroups groups,
-            Consumer<Node> started) {
-        this.started = started;
+            Consumer<Node> onStarted) {
+        this.onStarted = onStarted;
         this.sites = sites;
         this.proxy = proxy;
         this.closesPorts = closesPorts;
         this.groups = groups;
         ProcessTable table = ProcessTable.ofThisMachine();
-        this.maker = site -> new NodeProcess(
+        this.processFactory = site -> new NodeProcess(
                 site.node(),
                 shell,
-                guard,
+                reaper,
                 table,
                 groups,
                 Path.of(site.logDirectory()).resolve(LOG));
@@ -63,17 +63,17 @@ final class LocalProcesses implements ProcessControl {
     }
 
     /** Adds a node without starting it. Idempotent. */
-    void add(Site site) {
-        homes.put(site.node(), site);
-        processes.computeIfAbsent(site.node(), node -> maker.apply(site));
+    void add(NodeConfig site) {
+        sitesByNode.put(site.node(), site);
+        processes.computeIfAbsent(site.node(), node -> processFactory.apply(site));
     }
 
-    void launcher(Launcher starter) {
-        launcher = starter;
+    void launcher(Launcher newLauncher) {
+        launcher = newLauncher;
     }
 
     /** Prevents further starts, so that a fault that heals late cannot restart a node after the run. */
-    void end() {
+    void preventStarts() {
         launcher = null;
     }
 
@@ -97,18 +97,18 @@ final class LocalProcesses implements ProcessControl {
             if (process.state() != State.DEAD) {
                 return;
             }
-            Site site = site(node);
+            NodeConfig site = site(node);
             requireFree(site, site.peerPort());
             requireFree(site, site.clientPort());
-            Launch launch = current.launch(site, withAdded(site));
-            process.start(launch, () -> update(node));
-            update(node);
-            started.accept(node);
+            LaunchSpec launch = current.launch(site, withAdded(site));
+            process.start(launch, () -> updateClientPort(node));
+            updateClientPort(node);
+            onStarted.accept(node);
         }
     }
 
     /** Returns the initial nodes, plus the given one if it was added later. */
-    private List<Site> withAdded(Site site) {
+    private List<NodeConfig> withAdded(NodeConfig site) {
         return sites.contains(site)
                 ? sites
                 : Stream.concat(sites.stream(), Stream.of(site)).toList();
@@ -118,7 +118,7 @@ final class LocalProcesses implements ProcessControl {
      * Keeps the client port closed while the node is down. Rereads the state each time, because an exit notification
      * may arrive after a restart.
      */
-    private void update(Node node) {
+    private void updateClientPort(Node node) {
         if (!closesPorts) {
             return;
         }
@@ -128,15 +128,15 @@ final class LocalProcesses implements ProcessControl {
         }
     }
 
-    private static void requireFree(Site site, int port) {
-        if (!Ports.free(port)) {
+    private static void requireFree(NodeConfig site, int port) {
+        if (!Ports.isFree(port)) {
             throw new FaultException("port " + port + " of " + site.node()
                     + " is in use by another program; stop that program or start a new run, which chooses other ports");
         }
     }
 
-    Site site(Node node) {
-        Site site = homes.get(node);
+    NodeConfig site(Node node) {
+        NodeConfig site = sitesByNode.get(node);
         if (site == null) {
             throw new FaultException("there is no node " + node + " in this cluster");
         }
@@ -157,13 +157,13 @@ final class LocalProcesses implements ProcessControl {
     @Override
     public void kill(Node node) {
         of(node).kill();
-        update(node);
+        updateClientPort(node);
     }
 
     @Override
     public void terminate(Node node) {
         of(node).terminate();
-        update(node);
+        updateClientPort(node);
     }
 
     @Override
@@ -186,10 +186,10 @@ final class LocalProcesses implements ProcessControl {
     }
 
     /** Runs an action while no other thread can signal or start the node's process. */
-    void undisturbed(Node node, Runnable work) {
+    void withNodeLock(Node node, Runnable action) {
         NodeProcess process = of(node);
         synchronized (process) {
-            work.run();
+            action.run();
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.schism.harness.environment.local;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.ScratchFiles;
-import io.schism.harness.environment.Site;
 import io.schism.harness.environment.process.Shell;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
@@ -21,28 +21,28 @@ import java.util.function.Function;
 
 /** Adds and removes local nodes, and modifies the data of stopped nodes. Thread-safe. */
 final class LocalProvisioning implements Provisioning {
-    private static final long PROGRAM_SECONDS = 20;
+    private static final long COMMAND_TIMEOUT_SECONDS = 20;
 
-    private final Sites places;
+    private final NodeConfigAllocator siteAllocator;
     private final Directories directories;
     private final LocalProcesses processes;
-    private final Deque<Site> removed = new ArrayDeque<>();
+    private final Deque<NodeConfig> removed = new ArrayDeque<>();
 
-    LocalProvisioning(Sites places, Directories directories, LocalProcesses processes) {
-        this.places = places;
+    LocalProvisioning(NodeConfigAllocator siteAllocator, Directories directories, LocalProcesses processes) {
+        this.siteAllocator = siteAllocator;
         this.directories = directories;
         this.processes = processes;
     }
 
     @Override
-    public synchronized Site addNode() {
-        Site free = removed.poll();
-        if (free != null) {
-            return free;
+    public synchronized NodeConfig addNode() {
+        NodeConfig reusable = removed.poll();
+        if (reusable != null) {
+            return reusable;
         }
         try {
             String last = Collections.max(processes.nodes()).name();
-            Site site = places.open(new Node("n" + (Integer.parseInt(last.substring(1)) + 1)));
+            NodeConfig site = siteAllocator.open(new Node("n" + (Integer.parseInt(last.substring(1)) + 1)));
             processes.add(site);
             return site;
         } catch (EnvironmentException e) {
@@ -52,7 +52,7 @@ final class LocalProvisioning implements Provisioning {
 
     @Override
     public synchronized void removeNode(Node added) {
-        Site site = processes.site(added);
+        NodeConfig site = processes.site(added);
         if (removed.contains(site)) {
             return;
         }
@@ -73,26 +73,26 @@ final class LocalProvisioning implements Provisioning {
 
     @Override
     public String run(Node node, Path file, Function<String, List<String>> command) {
-        List<String> words = command.apply(file.toString());
+        List<String> arguments = command.apply(file.toString());
         try {
             Path output = ScratchFiles.file("output", ".log");
             try {
                 ProcessBuilder builder =
-                        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(output.toFile());
+                        new ProcessBuilder(arguments).redirectErrorStream(true).redirectOutput(output.toFile());
                 Shell.withoutProxies(builder.environment());
-                return ended(builder.start(), String.join(" ", words), output);
+                return awaitOutput(builder.start(), String.join(" ", arguments), output);
             } finally {
                 Files.deleteIfExists(output);
             }
         } catch (IOException e) {
-            throw new FaultException("cannot run " + words.get(0) + " for " + node + ": " + e.getMessage(), e);
+            throw new FaultException("cannot run " + arguments.get(0) + " for " + node + ": " + e.getMessage(), e);
         }
     }
 
     @Override
-    public void put(Node node, Path file, String folder, String name) {
+    public void put(Node node, Path file, String subdirectory, String name) {
         try {
-            Path to = Files.createDirectory(directories.seen(node).resolve(folder));
+            Path to = Files.createDirectory(directories.visibleData(node).resolve(subdirectory));
             Files.copy(file, to.resolve(name));
         } catch (IOException e) {
             throw new FaultException("cannot copy " + name + " to " + node + ": " + e, e);
@@ -100,38 +100,38 @@ final class LocalProvisioning implements Provisioning {
     }
 
     @Override
-    public boolean replaceData(Node dead, String folder) {
+    public boolean replaceData(Node dead, String subdirectory) {
         requireDead(dead);
-        if (!Files.isDirectory(directories.seen(dead).resolve(folder))) {
+        if (!Files.isDirectory(directories.visibleData(dead).resolve(subdirectory))) {
             return false;
         }
         try {
-            directories.replace(dead, folder);
+            directories.replace(dead, subdirectory);
             return true;
         } catch (IOException e) {
             throw new FaultException(
-                    "cannot replace the data of " + dead + " with the contents of " + folder + ": " + e, e);
+                    "cannot replace the data of " + dead + " with the contents of " + subdirectory + ": " + e, e);
         }
     }
 
-    private static String ended(Process process, String what, Path output) throws IOException {
+    private static String awaitOutput(Process process, String commandLine, Path output) throws IOException {
         try {
             process.getOutputStream().close();
-            if (!process.waitFor(PROGRAM_SECONDS, TimeUnit.SECONDS)) {
-                throw new FaultException(what + " did not exit within " + PROGRAM_SECONDS + " s");
+            if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new FaultException(commandLine + " did not exit within " + COMMAND_TIMEOUT_SECONDS + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for " + what, e);
+            throw new FaultException("interrupted while waiting for " + commandLine, e);
         } finally {
             process.destroyForcibly();
         }
-        String printed = Files.readString(output).strip();
+        String text = Files.readString(output).strip();
         if (process.exitValue() != 0) {
-            throw new FaultException(what + " failed with status " + process.exitValue() + ": "
-                    + printed.substring(printed.lastIndexOf('\n') + 1));
+            throw new FaultException(commandLine + " failed with status " + process.exitValue() + ": "
+                    + text.substring(text.lastIndexOf('\n') + 1));
         }
-        return printed;
+        return text;
     }
 
     private void requireDead(Node node) {
@@ -141,7 +141,7 @@ final class LocalProvisioning implements Provisioning {
     }
 
     @Override
-    public Optional<String> programRefusal(String program) {
+    public Optional<String> binaryUnsupportedReason(String program) {
         return Optional.empty();
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.local;
 
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.process.ProcessTable;
 import io.schism.harness.environment.process.SearchPath;
@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
 /** The process of one node, across exits and restarts. Thread-safe; operations run one at a time. */
 final class NodeProcess {
     /** A marker in the command line of the launcher shell. It disappears when the shell execs the program. */
-    private static final String WAITING = "schism-launch";
+    private static final String LAUNCHER_MARKER = "schism-launch";
     /**
      * Waits for {@code go} before the exec, so that no process leaks if the harness dies before the reaper knows the
      * PID.
      */
     private static final String SCRIPT = "read -r word && [ \"$word\" = go ] || exit 125; exec \"$@\"";
     /** The launcher script for programs that do not read stdin. */
-    private static final String SILENT = SCRIPT + " </dev/null";
+    private static final String NO_STDIN_SCRIPT = SCRIPT + " </dev/null";
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final Node node;
     private final Shell shell;
-    private final Guard guard;
+    private final Reaper reaper;
     private final ProcessTable table;
     private final ControlGroups groups;
     private final Path log;
@@ -48,10 +48,10 @@ final class NodeProcess {
 
     private volatile boolean throttled;
 
-    NodeProcess(Node node, Shell shell, Guard guard, ProcessTable table, ControlGroups groups, Path log) {
+    NodeProcess(Node node, Shell shell, Reaper reaper, ProcessTable table, ControlGroups groups, Path log) {
         this.node = node;
         this.shell = shell;
-        this.guard = guard;
+        this.reaper = reaper;
         this.table = table;
         this.groups = groups;
         this.log = log;
@@ -82,35 +82,37 @@ final class NodeProcess {
      *
      * @param onExit runs on an unspecified thread when the process exits
      */
-    synchronized void start(Launch launch, Runnable onExit) {
+    synchronized void start(LaunchSpec launch, Runnable onExit) {
         if (state() != State.DEAD) {
             return;
         }
         requireProgram(launch.command().get(0));
-        List<String> arguments = new ArrayList<>(List.of(WAITING));
+        List<String> arguments = new ArrayList<>(List.of(LAUNCHER_MARKER));
         arguments.addAll(launch.command());
         ProcessBuilder.Redirect toLog = ProcessBuilder.Redirect.appendTo(log.toFile());
-        boolean silent = launch.conversation().isEmpty();
+        boolean silent = launch.stdioHandler().isEmpty();
         ProcessBuilder builder = silent
-                ? shell.prepare(SILENT, arguments).redirectErrorStream(true).redirectOutput(toLog)
+                ? shell.prepare(NO_STDIN_SCRIPT, arguments)
+                        .redirectErrorStream(true)
+                        .redirectOutput(toLog)
                 : shell.prepare(SCRIPT, arguments);
         Shell.withoutProxies(builder.environment());
         builder.environment().putAll(launch.environment());
         Process started = null;
         try {
             started = builder.start();
-            guard.watch(started.pid());
+            reaper.watch(started.pid());
             groups.admit(node, started.pid());
             process = started;
             paused = false;
             long pid = started.pid();
-            var unused = started.onExit().thenRun(() -> guard.forget(pid)).thenRun(onExit);
+            var unused = started.onExit().thenRun(() -> reaper.forget(pid)).thenRun(onExit);
             started.getOutputStream().write("go\n".getBytes(StandardCharsets.US_ASCII));
             if (silent) {
                 started.getOutputStream().close();
             } else {
                 started.getOutputStream().flush();
-                launch.conversation().get().accept(started);
+                launch.stdioHandler().get().accept(started);
             }
         } catch (IOException e) {
             if (started != null) {
@@ -119,7 +121,7 @@ final class NodeProcess {
             throw new FaultException("cannot start " + node + " (" + e.getMessage() + ")", e);
         }
         Process current = started;
-        await(10 * SECOND, () -> !current.isAlive() || isProgram(current.pid()));
+        await(10 * SECOND, () -> !current.isAlive() || hasExecedProgram(current.pid()));
         if (!current.isAlive()) {
             throw new FaultException(node + " exited immediately with status " + current.exitValue() + "; see " + log);
         }
@@ -129,13 +131,13 @@ final class NodeProcess {
      * Returns whether the launcher shell has exec'd the program. Its memory, e.g. its vDSO, must not be patched
      * earlier.
      */
-    private boolean isProgram(long pid) {
+    private boolean hasExecedProgram(long pid) {
         String command = table.command(pid);
-        return !command.isEmpty() && !command.contains(WAITING);
+        return !command.isEmpty() && !command.contains(LAUNCHER_MARKER);
     }
 
     private void requireProgram(String program) {
-        if (SearchPath.named(program).isEmpty()) {
+        if (SearchPath.resolve(program).isEmpty()) {
             throw new FaultException("program " + program + " of " + node + " is "
                     + (program.contains(File.separator) ? "not an executable file" : "not on PATH")
                     + "; install it or give its full path");
@@ -148,7 +150,7 @@ final class NodeProcess {
         }
         signal("KILL");
         groups.thaw(node);
-        awaitEnd(10 * SECOND);
+        awaitExit(10 * SECOND);
     }
 
     synchronized void terminate() {
@@ -157,15 +159,16 @@ final class NodeProcess {
         }
         paused = false;
         // A node may be a wrapper script whose program exits later than the script.
-        List<ProcessHandle> others =
+        List<ProcessHandle> descendants =
                 process == null ? List.of() : process.descendants().toList();
         signal("TERM");
         // A stopped process handles only SIGKILL and SIGCONT.
         signal("CONT");
         groups.thaw(node);
-        if (!endsWithin(5 * SECOND) || !await(5 * SECOND, () -> others.stream().noneMatch(ProcessHandle::isAlive))) {
+        if (!exitsWithin(5 * SECOND)
+                || !await(5 * SECOND, () -> descendants.stream().noneMatch(ProcessHandle::isAlive))) {
             kill();
-            others.forEach(ProcessHandle::destroyForcibly);
+            descendants.forEach(ProcessHandle::destroyForcibly);
         }
     }
 
@@ -239,14 +242,14 @@ final class NodeProcess {
         }
     }
 
-    private void awaitEnd(long nanos) {
-        if (!endsWithin(nanos)) {
+    private void awaitExit(long nanos) {
+        if (!exitsWithin(nanos)) {
             throw new FaultException(
                     node + " is still alive " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s after SIGKILL");
         }
     }
 
-    private boolean endsWithin(long nanos) {
+    private boolean exitsWithin(long nanos) {
         Process current = process;
         try {
             return current == null || current.waitFor(nanos, TimeUnit.NANOSECONDS);

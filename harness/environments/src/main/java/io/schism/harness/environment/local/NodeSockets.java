@@ -25,7 +25,7 @@ final class NodeSockets implements Sockets {
     }
 
     @Override
-    public Optional<Node> dialling(int from, int to) {
+    public Optional<Node> connectingNode(int from, int to) {
         OptionalLong socket = query.inode(from, to);
         if (socket.isEmpty()) {
             return Optional.empty();

@@ -27,15 +27,15 @@ final class Ports implements AutoCloseable {
 
     private static final int FIRST = 20_000;
     private static final int LAST = 32_000;
-    private static final int TRIES = 2_000;
+    private static final int MAX_ATTEMPTS = 2_000;
 
-    private final boolean hold;
+    private final boolean reserve;
     private final SplittableRandom random = new SplittableRandom();
-    private final List<Integer> given = new ArrayList<>();
-    private final List<SocketChannel> held = new ArrayList<>();
+    private final List<Integer> allocated = new ArrayList<>();
+    private final List<SocketChannel> reservations = new ArrayList<>();
 
-    Ports(boolean hold) {
-        this.hold = hold;
+    Ports(boolean reserve) {
+        this.reserve = reserve;
     }
 
     static Ports ofThisMachine() {
@@ -43,8 +43,8 @@ final class Ports implements AutoCloseable {
     }
 
     /** Returns whether the ports stay reserved while nothing listens on them. */
-    boolean holds() {
-        return hold;
+    boolean reservesPorts() {
+        return reserve;
     }
 
     /** Returns the IPv4 loopback address regardless of the JVM's preference, because the nodes listen on IPv4. */
@@ -57,30 +57,31 @@ final class Ports implements AutoCloseable {
     }
 
     int next() {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             int port = random.nextInt(FIRST, LAST);
-            if (!given.contains(port) && take(port)) {
-                given.add(port);
+            if (!allocated.contains(port) && tryReserve(port)) {
+                allocated.add(port);
                 return port;
             }
         }
         throw new EnvironmentException("no free port between " + FIRST + " and " + LAST + " on "
-                + loopback(0).getHostString() + " after " + TRIES + " attempts; stop other programs that listen there");
+                + loopback(0).getHostString() + " after " + MAX_ATTEMPTS
+                + " attempts; stop other programs that listen there");
     }
 
-    private boolean take(int port) {
+    private boolean tryReserve(int port) {
         try (ServerSocketChannel probe = ServerSocketChannel.open()) {
             probe.setOption(StandardSocketOptions.SO_REUSEADDR, false);
             probe.bind(loopback(port));
         } catch (IOException e) {
             return false;
         }
-        if (!hold) {
+        if (!reserve) {
             return true;
         }
         try {
             SocketChannel holder = SocketChannel.open();
-            held.add(holder);
+            reservations.add(holder);
             holder.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             holder.bind(loopback(port));
             return true;
@@ -90,7 +91,7 @@ final class Ports implements AutoCloseable {
     }
 
     /** Returns whether a process could listen on the port now. */
-    static boolean free(int port) {
+    static boolean isFree(int port) {
         try (ServerSocketChannel probe = ServerSocketChannel.open()) {
             probe.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             probe.bind(loopback(port));
@@ -102,7 +103,7 @@ final class Ports implements AutoCloseable {
 
     @Override
     public void close() {
-        for (SocketChannel holder : held) {
+        for (SocketChannel holder : reservations) {
             try {
                 holder.close();
             } catch (IOException e) {

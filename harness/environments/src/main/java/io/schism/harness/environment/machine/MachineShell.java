@@ -7,10 +7,10 @@ import io.schism.nemesis.FaultException;
  * new {@code docker exec}. Thread-safe; commands run one at a time.
  */
 public final class MachineShell implements AutoCloseable {
-    private static final String MARK = "--schism-end-of-output-";
+    private static final String END_MARKER = "--schism-end-of-output-";
 
     private final ProgramSession session;
-    private long number;
+    private long sequence;
 
     /** Wraps a newly started bash session. */
     public MachineShell(ProgramSession session) {
@@ -28,23 +28,23 @@ public final class MachineShell implements AutoCloseable {
      * @throws FaultException if the command fails or times out
      */
     public synchronized String run(String command) {
-        String mark = MARK + ++number;
-        StringBuilder answer = new StringBuilder();
+        String marker = END_MARKER + ++sequence;
+        StringBuilder output = new StringBuilder();
         // Save the exit status first. The extra echo terminates output that lacks a final newline.
-        session.send("{ " + command + "\n} 2>&1 </dev/null; STATUS=$?; echo; echo " + mark + " $STATUS\n");
+        session.send("{ " + command + "\n} 2>&1 </dev/null; STATUS=$?; echo; echo " + marker + " $STATUS\n");
         while (true) {
             String line = session.readLine(command);
-            if (line.startsWith(mark)) {
-                String text = answer.toString().strip();
-                if (!line.equals(mark + " 0")) {
-                    throw new FaultException("in " + session.where() + ": " + command + ": " + text);
+            if (line.startsWith(marker)) {
+                String text = output.toString().strip();
+                if (!line.equals(marker + " 0")) {
+                    throw new FaultException("in " + session.location() + ": " + command + ": " + text);
                 }
                 return text;
             }
-            if (line.startsWith(MARK)) {
-                answer.setLength(0); // discard the late output of an abandoned command
+            if (line.startsWith(END_MARKER)) {
+                output.setLength(0); // discard the late output of an abandoned command
             } else {
-                answer.append(line).append('\n');
+                output.append(line).append('\n');
             }
         }
     }

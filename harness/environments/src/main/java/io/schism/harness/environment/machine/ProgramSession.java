@@ -12,29 +12,29 @@ import java.util.concurrent.TimeUnit;
 public abstract class ProgramSession implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 20;
     /** The maximum number of characters of a command to show in a message. */
-    private static final int SHOWN = 60;
+    private static final int MAX_COMMAND_CHARS = 60;
 
-    private static final String HUNG_UP = "--schism-program-has-ended";
+    private static final String EOF_MARKER = "--schism-program-has-ended";
 
-    private final String where;
-    private final Runnable onEnd;
+    private final String location;
+    private final Runnable onExit;
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-    private final StringBuilder partial = new StringBuilder();
+    private final StringBuilder partialLine = new StringBuilder();
 
     /**
      * Creates a session.
      *
-     * @param where a description of the machine for messages, such as {@code the sidecar of n1}
-     * @param onEnd called when the program exits for any reason; must not block
+     * @param location a description of the machine for messages, such as {@code the sidecar of n1}
+     * @param onExit called when the program exits for any reason; must not block
      */
-    protected ProgramSession(String where, Runnable onEnd) {
-        this.where = where;
-        this.onEnd = onEnd;
+    protected ProgramSession(String location, Runnable onExit) {
+        this.location = location;
+        this.onExit = onExit;
     }
 
     /** Returns a description of the machine, for messages. */
-    public final String where() {
-        return where;
+    public final String location() {
+        return location;
     }
 
     /** Writes text to the program's stdin, without appending a newline. */
@@ -45,50 +45,51 @@ public abstract class ProgramSession implements AutoCloseable {
     public abstract void close();
 
     /** Buffers output from the program. Subclasses must call this from a single thread. */
-    protected final void printed(String text) {
+    protected final void handleOutput(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c == '\n') {
-                lines.add(partial.toString());
-                partial.setLength(0);
+                lines.add(partialLine.toString());
+                partialLine.setLength(0);
             } else {
-                partial.append(c);
+                partialLine.append(c);
             }
         }
     }
 
     /** Signals that the program has exited or become unreachable. */
-    protected final void ended() {
-        lines.add(HUNG_UP);
-        onEnd.run();
+    protected final void handleExit() {
+        lines.add(EOF_MARKER);
+        onExit.run();
     }
 
     /**
      * Returns the next line of output, without its newline.
      *
-     * @param sent the pending command, for error messages
+     * @param command the pending command, for error messages
      * @throws FaultException on timeout, or if the program has exited
      */
-    public final String readLine(String sent) {
+    public final String readLine(String command) {
         try {
             String line = lines.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (line == null) {
                 throw new FaultException(
-                        where + " did not respond within " + TIMEOUT_SECONDS + " s to: " + shortened(sent));
+                        location + " did not respond within " + TIMEOUT_SECONDS + " s to: " + abbreviate(command));
             }
-            if (line.equals(HUNG_UP)) {
-                lines.add(HUNG_UP); // for the next caller
-                throw new FaultException("the session with " + where + " has ended; cannot run: " + shortened(sent));
+            if (line.equals(EOF_MARKER)) {
+                lines.add(EOF_MARKER); // for the next caller
+                throw new FaultException(
+                        "the session with " + location + " has ended; cannot run: " + abbreviate(command));
             }
             return line;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for " + where, e);
+            throw new FaultException("interrupted while waiting for " + location, e);
         }
     }
 
-    private static String shortened(String sent) {
-        String first = sent.lines().findFirst().orElse("");
-        return first.length() > SHOWN ? first.substring(0, SHOWN) + " …" : first;
+    private static String abbreviate(String command) {
+        String first = command.lines().findFirst().orElse("");
+        return first.length() > MAX_COMMAND_CHARS ? first.substring(0, MAX_COMMAND_CHARS) + " …" : first;
     }
 }

@@ -13,12 +13,12 @@ import java.util.List;
  */
 public abstract class ShellProcess implements TargetProcess {
     private final MachineShell shell;
-    private final String folder;
+    private final String procDirectory;
 
     /** Takes the PID as seen from the shell's PID namespace. */
     protected ShellProcess(MachineShell shell, long pid) {
         this.shell = shell;
-        this.folder = "/proc/" + pid;
+        this.procDirectory = "/proc/" + pid;
     }
 
     /**
@@ -35,20 +35,20 @@ public abstract class ShellProcess implements TargetProcess {
 
     @Override
     public AddressRange vdso() throws IOException {
-        String line =
-                run("while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done <" + folder + "/maps");
+        String line = run("while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done <"
+                + procDirectory + "/maps");
         if (!line.endsWith("[vdso]")) {
             throw new IOException(this + " has no vDSO; the kernel was booted with vdso=0");
         }
-        String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
-        return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));
+        String[] bounds = line.substring(0, line.indexOf(' ')).split("-", 2);
+        return new AddressRange(Long.parseUnsignedLong(bounds[0], 16), Long.parseUnsignedLong(bounds[1], 16));
     }
 
     @Override
     public byte[] read(long address, int length) throws IOException {
-        String answer = run("(set -o pipefail; dd if=" + folder + "/mem bs=" + length + " count=1 skip=" + address
-                + " iflag=skip_bytes,fullblock status=none | base64 -w 0)");
-        byte[] bytes = decoded(answer);
+        String output = run("(set -o pipefail; dd if=" + procDirectory + "/mem bs=" + length + " count=1 skip="
+                + address + " iflag=skip_bytes,fullblock status=none | base64 -w 0)");
+        byte[] bytes = decode(output);
         if (bytes.length != length) {
             throw new IOException("read " + bytes.length + " of " + length + " bytes at " + Long.toHexString(address)
                     + " of " + this);
@@ -56,18 +56,18 @@ public abstract class ShellProcess implements TargetProcess {
         return bytes;
     }
 
-    private byte[] decoded(String answer) throws IOException {
+    private byte[] decode(String output) throws IOException {
         try {
-            return Base64.getDecoder().decode(answer);
-        } catch (IllegalArgumentException words) {
-            throw new IOException("cannot read the memory of " + this + ": " + answer, words);
+            return Base64.getDecoder().decode(output);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("cannot read the memory of " + this + ": " + output, e);
         }
     }
 
     @Override
     public void write(long address, byte[] bytes) throws IOException {
         run("(set -o pipefail; base64 -d <<<'" + Base64.getEncoder().encodeToString(bytes)
-                + "' | dd of=" + folder + "/mem bs=" + bytes.length + " seek=" + address
+                + "' | dd of=" + procDirectory + "/mem bs=" + bytes.length + " seek=" + address
                 + " iflag=fullblock oflag=seek_bytes conv=notrunc status=none)");
     }
 
@@ -86,11 +86,11 @@ public abstract class ShellProcess implements TargetProcess {
         @Override
         public List<Long> programCounters() throws IOException {
             List<Long> counters = new ArrayList<>();
-            for (String line : run("for task in " + folder
+            for (String line : run("for task in " + procDirectory
                             + "/task/*/syscall; do read -r line <$task || break; echo \"$line\"; done")
                     .lines()
                     .toList()) {
-                counters.add(counter(line));
+                counters.add(parseProgramCounter(line));
             }
             return counters;
         }
@@ -101,12 +101,12 @@ public abstract class ShellProcess implements TargetProcess {
         }
     }
 
-    private long counter(String line) throws IOException {
+    private long parseProgramCounter(String line) throws IOException {
         try {
             return Long.decode(line.substring(line.lastIndexOf(' ') + 1));
-        } catch (NumberFormatException running) {
+        } catch (NumberFormatException e) {
             throw new IOException(
-                    "a thread of " + this + " is still running after the process was stopped: " + line, running);
+                    "a thread of " + this + " is still running after the process was stopped: " + line, e);
         }
     }
 }

@@ -5,9 +5,9 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
-import io.schism.nemesis.target.ProbeAnswers;
+import io.schism.nemesis.target.ProbeResults;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.function.Function;
  */
 public final class ContainerNetwork implements NetworkControl, AutoCloseable {
     /** The port of the discard protocol, on which no container listens. */
-    private static final int DISCARD = 9;
+    private static final int DISCARD_PORT = 9;
 
     private final PacketFilter filter;
     private final NetemLinks netem;
@@ -37,105 +37,111 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
      *
      * @param gateway the source address of clients on the host
      * @param shaper the command that runs a shaper in a sidecar, without arguments
-     * @param parallel runs commands in several containers concurrently
+     * @param executor runs commands in several containers concurrently
      */
     public ContainerNetwork(
-            List<Node> nodes, Function<Node, ? extends Machine> pod, String gateway, String shaper, Executor parallel) {
-        Machines pods = new Machines(
+            List<Node> nodes,
+            Function<Node, ? extends Machine> sidecar,
+            String gateway,
+            String shaper,
+            Executor executor) {
+        Machines sidecars = new Machines(
                 nodes,
-                node -> pod.apply(node).address(),
-                (node, command) -> pod.apply(node).shell().run(command),
+                node -> sidecar.apply(node).address(),
+                (node, command) -> sidecar.apply(node).shell().run(command),
                 gateway,
-                parallel);
-        this.filter = new PacketFilter(pod, pods, PacketFilter::ofAddress);
-        this.netem = new NetemLinks(pods);
-        this.shaper = new ShaperLinks(pods, shaper);
-        this.probes = new Probes(pod, pods, DISCARD);
+                executor);
+        this.filter = new PacketFilter(sidecar, sidecars, PacketFilter::matchAddress);
+        this.netem = new NetemLinks(sidecars);
+        this.shaper = new ShaperLinks(sidecars, shaper);
+        this.probes = new Probes(sidecar, sidecars, DISCARD_PORT);
     }
 
     /** Opens the sessions for partitions and probes in a node's sidecar ahead of time. */
-    public void prepareCuts(Node node) {
+    public void preparePartitions(Node node) {
         probes.prepare(node);
         filter.prepare(node);
     }
 
     /** Prepares a node's sidecar for packet faults. */
     public void preparePackets(Node node) {
-        if (netem.refusal().isPresent()) {
+        if (netem.unsupportedReason().isPresent()) {
             shaper.prepare(node);
         }
     }
 
     /** Describes the mechanisms that impair packets, and why any are unavailable. */
     @Override
-    public Optional<String> means() {
-        return Optional.of(netem.refusal()
-                .map(why -> shaper.refusal()
-                                .map(none -> "packet filter only, no NFQUEUE (" + none + ")")
+    public Optional<String> mechanism() {
+        return Optional.of(netem.unsupportedReason()
+                .map(netemReason -> shaper.unsupportedReason()
+                                .map(queueReason -> "packet filter only, no NFQUEUE (" + queueReason + ")")
                                 .orElse("packet filter and NFQUEUE shaper")
-                        + "; no tc netem: " + why)
+                        + "; no tc netem: " + netemReason)
                 .orElse("tc netem between nodes"
-                        + shaper.refusal()
-                                .map(none -> "; no NFQUEUE for client links: " + none)
+                        + shaper.unsupportedReason()
+                                .map(queueReason -> "; no NFQUEUE for client links: " + queueReason)
                                 .orElse("; NFQUEUE shaper for client links")));
     }
 
     @Override
-    public Optional<String> refusal(LinkImpairment impairment) {
+    public Optional<String> unsupportedReason(LinkImpairment impairment) {
         PacketImpairment packets = PacketImpairment.of(impairment);
-        boolean byNetem = packets.netem().isPresent() && netem.refusal().isEmpty();
-        return byNetem || packets.rule().isPresent() ? Optional.empty() : shaperRefusal(packets);
+        boolean byNetem =
+                packets.netem().isPresent() && netem.unsupportedReason().isEmpty();
+        return byNetem || packets.rule().isPresent() ? Optional.empty() : shaperUnsupportedReason(packets);
     }
 
-    private Optional<String> shaperRefusal(PacketImpairment impairment) {
-        return shaper.refusal()
+    private Optional<String> shaperUnsupportedReason(PacketImpairment impairment) {
+        return shaper.unsupportedReason()
                 .map(reason -> impairment.kind() + " needs tc netem ("
-                        + netem.refusal().orElse("which cannot impair client links")
+                        + netem.unsupportedReason().orElse("which cannot impair client links")
                         + ") or NFQUEUE, which is unavailable (" + reason
                         + "); use a kernel with CONFIG_NET_SCH_NETEM, CONFIG_NFT_QUEUE or CONFIG_NETFILTER_XT_TARGET_NFQUEUE and an"
                         + " engine that runs as root, or use --env local for delays and rate limits");
     }
 
     @Override
-    public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
+    public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
         PacketImpairment packets = PacketImpairment.of(impairment);
-        if (packets.netem().isEmpty() || netem.refusal().isPresent()) {
-            return withoutNetem(packets, links);
+        if (packets.netem().isEmpty() || netem.unsupportedReason().isPresent()) {
+            return injectWithoutNetem(packets, links);
         }
         Netem byNetem = packets.netem().get();
-        List<Link> clients = links.stream().filter(ContainerNetwork::ofClients).toList();
-        List<Link> peers = links.stream().filter(link -> !ofClients(link)).toList();
+        List<Link> clients =
+                links.stream().filter(ContainerNetwork::isClientLink).toList();
+        List<Link> peers = links.stream().filter(link -> !isClientLink(link)).toList();
         if (clients.isEmpty()) {
             return netem.impose(byNetem, peers);
         }
-        Imposed first = withoutNetem(packets, clients);
+        ActiveLinkImpairment first = injectWithoutNetem(packets, clients);
         if (peers.isEmpty()) {
             return first;
         }
         try {
-            return new Both(first, netem.impose(byNetem, peers));
+            return new CompositeImpairment(first, netem.impose(byNetem, peers));
         } catch (FaultException e) {
             first.close();
             throw e;
         }
     }
 
-    private Imposed withoutNetem(PacketImpairment impairment, Collection<Link> links) {
+    private ActiveLinkImpairment injectWithoutNetem(PacketImpairment impairment, Collection<Link> links) {
         if (impairment.rule().isPresent()) {
             return filter.impose(impairment.rule().get(), links);
         }
-        shaperRefusal(impairment).ifPresent(reason -> {
+        shaperUnsupportedReason(impairment).ifPresent(reason -> {
             throw new FaultException(reason);
         });
         return shaper.impose(impairment.shaper().orElseThrow(), links);
     }
 
-    private static boolean ofClients(Link link) {
+    private static boolean isClientLink(Link link) {
         return link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS);
     }
 
     @Override
-    public Optional<ProbeAnswers> probe(Collection<Link> links) {
+    public Optional<ProbeResults> probe(Collection<Link> links) {
         return probes.probe(links);
     }
 
@@ -147,7 +153,8 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
     }
 
     /** An impairment applied through two mechanisms. */
-    private record Both(Imposed first, Imposed second) implements Imposed {
+    private record CompositeImpairment(ActiveLinkImpairment first, ActiveLinkImpairment second)
+            implements ActiveLinkImpairment {
         @Override
         public long affected() {
             return first.affected() + second.affected();
@@ -162,9 +169,9 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
         @Override
         public void close() {
             List<FaultException> failures = new ArrayList<>();
-            for (Imposed half : List.of(first, second)) {
+            for (ActiveLinkImpairment part : List.of(first, second)) {
                 try {
-                    half.close();
+                    part.close();
                 } catch (FaultException e) {
                     failures.add(e);
                 }

@@ -2,7 +2,7 @@ package io.schism.harness.environment.network;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,27 +22,27 @@ final class Machines {
     private static final String ERROR = "Error: ";
 
     /** The maximum number of attempts to roll back a partially applied impairment. */
-    private static final int TRIES = 5;
+    private static final int MAX_ROLLBACK_ATTEMPTS = 5;
 
     private final List<Node> nodes;
     private final Function<Node, String> addresses;
     private final Shells shells;
     private final String gateway;
-    private final Executor parallel;
+    private final Executor executor;
 
     /**
      * Creates a view of a run's machines.
      *
      * @param addresses maps a node to the address at which its peers reach it
      * @param gateway the source address of clients on the host
-     * @param parallel runs commands on several machines concurrently
+     * @param executor runs commands on several machines concurrently
      */
-    Machines(List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor parallel) {
+    Machines(List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor executor) {
         this.nodes = List.copyOf(nodes);
         this.addresses = addresses;
         this.shells = shells;
         this.gateway = gateway;
-        this.parallel = parallel;
+        this.executor = executor;
     }
 
     /** Runs commands in the network namespaces of nodes. Thread-safe. */
@@ -60,10 +60,10 @@ final class Machines {
      * A link, as seen from the machine that filters its packets.
      *
      * @param outgoing true to filter outgoing packets, false to filter incoming ones
-     * @param other the remote end of the link, which may be the clients
+     * @param remote the remote end of the link, which may be the clients
      * @param address the address of the remote end
      */
-    record End(boolean outgoing, Node other, String address) {}
+    record LinkEnd(boolean outgoing, Node remote, String address) {}
 
     /** Returns all nodes, sorted by name. */
     List<Node> nodes() {
@@ -75,13 +75,14 @@ final class Machines {
      * can be impaired independently. Packets to clients are filtered at the sender instead, because clients use the
      * host's network.
      */
-    Map<Node, List<End>> ends(Collection<Link> links) {
-        Map<Node, List<End>> ends = new TreeMap<>();
+    Map<Node, List<LinkEnd>> ends(Collection<Link> links) {
+        Map<Node, List<LinkEnd>> ends = new TreeMap<>();
         for (Link link : links) {
             boolean toClients = link.to().equals(Node.CLIENTS);
             Node filterNode = toClients ? link.from() : link.to();
-            Node other = toClients ? link.to() : link.from();
-            ends.computeIfAbsent(filterNode, node -> new ArrayList<>()).add(new End(toClients, other, address(other)));
+            Node remote = toClients ? link.to() : link.from();
+            ends.computeIfAbsent(filterNode, node -> new ArrayList<>())
+                    .add(new LinkEnd(toClients, remote, address(remote)));
         }
         return ends;
     }
@@ -98,15 +99,15 @@ final class Machines {
 
     /** Extracts the error message from the last line of a failed command's output. */
     static String reason(FaultException failure) {
-        String said = String.valueOf(failure.getMessage())
+        String message = String.valueOf(failure.getMessage())
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("Command failed"))
                 .reduce((first, last) -> last)
                 .orElse("no reason given")
                 .strip()
                 .replaceFirst("^fi: (no )?", ""); // "fi" ends the script that starts the shaper
-        int reason = said.lastIndexOf(ERROR);
-        return reason < 0 ? said : said.substring(reason + ERROR.length());
+        int reason = message.lastIndexOf(ERROR);
+        return reason < 0 ? message : message.substring(reason + ERROR.length());
     }
 
     /**
@@ -114,10 +115,10 @@ final class Machines {
      *
      * @throws FaultException the first failure, if any step fails
      */
-    void onEach(Collection<Node> where, Consumer<Node> step) {
+    void forEachInParallel(Collection<Node> targets, Consumer<Node> step) {
         try {
-            CompletableFuture.allOf(where.stream()
-                            .map(node -> CompletableFuture.runAsync(() -> step.accept(node), parallel))
+            CompletableFuture.allOf(targets.stream()
+                            .map(node -> CompletableFuture.runAsync(() -> step.accept(node), executor))
                             .toArray(CompletableFuture<?>[]::new))
                     .join();
         } catch (CompletionException e) {
@@ -128,55 +129,56 @@ final class Machines {
     /**
      * Applies an impairment to all of the given machines in parallel, or to none.
      *
-     * @param put applies the impairment to one machine
-     * @param packets returns the number of affected packets on one machine
+     * @param apply applies the impairment to one machine
+     * @param packetCount returns the number of affected packets on one machine
      * @param remove removes the impairment from one machine; must be idempotent, because it is retried after a failure
      *     and also called where {@code put} failed or never ran
      * @throws FaultException if any machine fails; the impairment is then rolled back on all of them
      */
-    Imposed impose(Collection<Node> where, Consumer<Node> put, ToLongFunction<Node> packets, Consumer<Node> remove) {
-        Everywhere imposed = new Everywhere(List.copyOf(where), packets, remove);
+    ActiveLinkImpairment impose(
+            Collection<Node> targets, Consumer<Node> apply, ToLongFunction<Node> packetCount, Consumer<Node> remove) {
+        MultiNodeImpairment handle = new MultiNodeImpairment(List.copyOf(targets), packetCount, remove);
         try {
-            onEach(imposed.where, put);
+            forEachInParallel(handle.targets, apply);
         } catch (FaultException e) {
-            FaultException.undo(e, () -> takeAway(imposed));
+            FaultException.rollBack(e, () -> rollBack(handle));
             throw e;
         }
-        return imposed;
+        return handle;
     }
 
     /**
      * Rolls back with retries, because no caller holds a handle to heal it later. A shell that timed out often responds
      * on the next attempt.
      */
-    private static void takeAway(Imposed imposed) {
-        for (int tries = 1; true; tries++) {
+    private static void rollBack(ActiveLinkImpairment handle) {
+        for (int attempt = 1; true; attempt++) {
             try {
-                imposed.close();
+                handle.close();
                 return;
             } catch (FaultException e) {
-                if (tries == TRIES) {
+                if (attempt == MAX_ROLLBACK_ATTEMPTS) {
                     throw e;
                 }
             }
         }
     }
 
-    private final class Everywhere implements Imposed {
-        private final List<Node> where;
-        private final ToLongFunction<Node> packets;
+    private final class MultiNodeImpairment implements ActiveLinkImpairment {
+        private final List<Node> targets;
+        private final ToLongFunction<Node> packetCount;
         private final Consumer<Node> remove;
         private boolean closed;
 
-        Everywhere(List<Node> where, ToLongFunction<Node> packets, Consumer<Node> remove) {
-            this.where = where;
-            this.packets = packets;
+        MultiNodeImpairment(List<Node> targets, ToLongFunction<Node> packetCount, Consumer<Node> remove) {
+            this.targets = targets;
+            this.packetCount = packetCount;
             this.remove = remove;
         }
 
         @Override
         public synchronized long affected() {
-            return closed ? 0 : where.stream().mapToLong(packets).sum();
+            return closed ? 0 : targets.stream().mapToLong(packetCount).sum();
         }
 
         @Override
@@ -187,7 +189,7 @@ final class Machines {
         @Override
         public synchronized void close() {
             if (!closed) {
-                onEach(where, remove);
+                forEachInParallel(targets, remove);
                 closed = true;
             }
         }

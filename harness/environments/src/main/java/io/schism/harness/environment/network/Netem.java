@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
  * The configuration of one netem qdisc.
  *
  * @param arguments the arguments to {@code tc qdisc add}
- * @param share the fraction of packets to redirect through this qdisc on a separate device ({@link NetemLanes}); empty
+ * @param fraction the fraction of packets to redirect through this qdisc on a separate device ({@link NetemLanes}); empty
  *     if all packets of the link pass through it ({@link NetemBands})
- * @param hits derives the number of affected packets from the qdisc's counters
+ * @param affectedPackets derives the number of affected packets from the qdisc's counters
  */
-record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hits) {
+record Netem(String arguments, OptionalDouble fraction, ToLongFunction<Counters> affectedPackets) {
     /**
      * Runs a command on a machine and returns its output. Throws {@link io.schism.nemesis.FaultException} if the
      * command fails.
@@ -35,9 +35,9 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
     static final String DEVICE = "eth0";
 
     /** A queue limit so high that netem never drops a packet because the queue is full. */
-    private static final String ROOM = "netem limit 100000";
+    private static final String LARGE_QUEUE = "netem limit 100000";
     /** A short queue for rate-limited links. As in a router, packets that do not fit are dropped. */
-    private static final String NARROW = "netem limit 100";
+    private static final String SMALL_QUEUE = "netem limit 100";
     /**
      * Keeps jitter from reordering packets: netem preserves order when a rate is set, even one that is never reached.
      */
@@ -46,66 +46,70 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
      * Passes packets unchanged. {@code tc qdisc change} resets omitted options, except for {@code corrupt} and
      * {@code rate}.
      */
-    static final String NOTHING = ROOM + " corrupt 0%" + IN_ORDER;
+    static final String NO_OP = LARGE_QUEUE + " corrupt 0%" + IN_ORDER;
 
     private static final long RANDOM = 4_294_963_256L; // SKF_AD_OFF + SKF_AD_RANDOM of linux/filter.h
 
     static Netem delay(LinkImpairment.Delay delay) {
-        return all(
-                ROOM + " delay " + time(delay.delay()) + " " + time(delay.jitter()) + " " + percent(delay.correlation())
-                        + IN_ORDER,
+        return forAllPackets(
+                LARGE_QUEUE + " delay " + time(delay.delay()) + " " + time(delay.jitter()) + " "
+                        + percent(delay.correlation()) + IN_ORDER,
                 Counters::arrived);
     }
 
     static Netem reorder(LinkImpairment.Reorder reorder) {
-        return all(
-                ROOM + " delay " + time(reorder.delay()) + " reorder " + percent(reorder.probability()),
-                Counters::ahead);
+        return forAllPackets(
+                LARGE_QUEUE + " delay " + time(reorder.delay()) + " reorder " + percent(reorder.probability()),
+                Counters::reordered);
     }
 
     static Netem loss(LinkImpairment.Loss loss) {
-        return all(ROOM + " loss " + percent(loss.probability()), Counters::dropped);
+        return forAllPackets(LARGE_QUEUE + " loss " + percent(loss.probability()), Counters::dropped);
     }
 
     static Netem rate(LinkImpairment.Rate rate) {
-        return all(NARROW + " rate " + rate.bytesPerSecond() + "bps", Counters::arrived); // in tc, bps means bytes/s
+        return forAllPackets(
+                SMALL_QUEUE + " rate " + rate.bytesPerSecond() + "bps", Counters::arrived); // in tc, bps means bytes/s
     }
 
     static Netem duplicate(LinkImpairment.Duplicate duplicate) {
-        return lane(ROOM + " duplicate 100%", duplicate.probability(), counted -> counted.sent() / 2);
+        return forFraction(LARGE_QUEUE + " duplicate 100%", duplicate.probability(), counters -> counters.sent() / 2);
     }
 
     static Netem corrupt(LinkImpairment.Corrupt corrupt) {
-        return lane(ROOM + " corrupt 100%", corrupt.probability(), Counters::sent);
+        return forFraction(LARGE_QUEUE + " corrupt 100%", corrupt.probability(), Counters::sent);
     }
 
-    private static Netem all(String arguments, ToLongFunction<Counters> hits) {
-        return new Netem(arguments, OptionalDouble.empty(), hits);
+    private static Netem forAllPackets(String arguments, ToLongFunction<Counters> affectedPackets) {
+        return new Netem(arguments, OptionalDouble.empty(), affectedPackets);
     }
 
-    private static Netem lane(String arguments, double share, ToLongFunction<Counters> hits) {
-        return new Netem(arguments, OptionalDouble.of(share), hits);
+    private static Netem forFraction(String arguments, double fraction, ToLongFunction<Counters> affectedPackets) {
+        return new Netem(arguments, OptionalDouble.of(fraction), affectedPackets);
     }
 
     private static String time(Duration duration) {
         return duration.toNanos() / 1_000 + "us";
     }
 
-    private static String percent(double share) {
-        return BigDecimal.valueOf(share).movePointRight(2).stripTrailingZeros().toPlainString() + "%";
+    private static String percent(double fraction) {
+        return BigDecimal.valueOf(fraction)
+                        .movePointRight(2)
+                        .stripTrailingZeros()
+                        .toPlainString() + "%";
     }
 
     /**
      * Returns a classic BPF program that randomly matches the given fraction of the packets sent to an address. The
      * program sees the whole Ethernet frame, in which the IPv4 destination is at offset 30.
      */
-    static String bytecode(String address, double share) {
+    static String bytecode(String address, double fraction) {
         long destination = 0;
         for (String part : address.split("\\.")) {
             destination = destination << 8 | Long.parseLong(part);
         }
-        long most = Math.max(0, Math.round(share * 0x1p32) - 1);
-        return "6,32 0 0 30,21 0 3 " + destination + ",32 0 0 " + RANDOM + ",37 1 0 " + most
+        long threshold = Math.max(0, Math.round(fraction * 0x1p32) - 1);
+        return "6,32 0 0 30,21 0 3 " + destination + ",32 0 0 " + RANDOM + ",37 1 0 " + threshold
                 + ",6 0 0 4294967295,6 0 0 0";
     }
 
@@ -118,12 +122,12 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
      * Returns a command that runs the lines as one {@code tc} batch and ignores errors, since an object may already be
      * gone. The caller must verify the removal.
      */
-    static String removal(List<String> lines) {
+    static String forcedBatch(List<String> lines) {
         return "tc -force -batch - <<'EOF' || true\n" + String.join("\n", lines) + "\nEOF";
     }
 
     /** Returns the smallest positive integer that is not taken. */
-    static int free(IntPredicate taken) {
+    static int firstFree(IntPredicate taken) {
         return IntStream.iterate(1, number -> number + 1)
                 .filter(number -> !taken.test(number))
                 .findFirst()
@@ -135,10 +139,10 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
      *
      * @param sent packets that passed through
      * @param dropped packets dropped deliberately or because the queue was full
-     * @param ahead packets sent ahead of earlier ones, which tc reports as requeues
-     * @param waiting packets currently queued, including those in child qdiscs
+     * @param reordered packets sent ahead of earlier ones, which tc reports as requeues
+     * @param backlog packets currently queued, including those in child qdiscs
      */
-    record Counters(long sent, long dropped, long ahead, long waiting) {
+    record Counters(long sent, long dropped, long reordered, long backlog) {
         private static final Counters NONE = new Counters(0, 0, 0, 0);
 
         private static final Pattern NETEM = Pattern.compile("qdisc netem ([0-9a-f]+): [^\\n]*\\n"
@@ -146,28 +150,28 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
                 + "\\s*backlog \\S+ (\\d+)p");
 
         long arrived() {
-            return sent + waiting;
+            return sent + backlog;
         }
 
         /** Parses the output of {@code tc -s qdisc show dev …}. The keys are qdisc handles as tc prints them. */
         static Map<String, Counters> parse(String listing) {
             Map<String, Counters> counters = new HashMap<>();
-            Matcher found = NETEM.matcher(listing);
-            while (found.find()) {
+            Matcher matcher = NETEM.matcher(listing);
+            while (matcher.find()) {
                 counters.put(
-                        found.group(1),
+                        matcher.group(1),
                         new Counters(
-                                Long.parseLong(found.group(2)),
-                                Long.parseLong(found.group(3)),
-                                Long.parseLong(found.group(4)),
-                                Long.parseLong(found.group(5))));
+                                Long.parseLong(matcher.group(2)),
+                                Long.parseLong(matcher.group(3)),
+                                Long.parseLong(matcher.group(4)),
+                                Long.parseLong(matcher.group(5))));
             }
             return counters;
         }
 
         /** Returns the counters of one qdisc, or zeros if it is not listed. */
-        static Counters of(String handle, Map<String, Counters> listed) {
-            return listed.getOrDefault(handle, NONE);
+        static Counters of(String handle, Map<String, Counters> countersByHandle) {
+            return countersByHandle.getOrDefault(handle, NONE);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.schism.harness.environment.network;
 
 import io.schism.harness.environment.network.Netem.Counters;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 final class NetemBands {
     /** The maximum number of peers. A {@code prio} qdisc has 16 bands, and the first carries unimpaired traffic. */
-    static final int MOST = 15;
+    static final int MAX_NODES = 15;
 
     private static final String ROOT = "5c15:";
     private static final String PRIO =
@@ -34,7 +34,7 @@ final class NetemBands {
     private static final String SHOW = "tc -s qdisc show dev ";
     private static final Pattern IMPAIRED = Pattern.compile(" (delay|loss|reorder|corrupt) ");
     /** The maximum number of polls, 20 ms apart, while waiting for a netem to drain before it is deleted. */
-    private static final int LOOKS = 25;
+    private static final int MAX_DRAIN_POLLS = 25;
 
     private final Netem.Shell shell;
     private final String device;
@@ -58,7 +58,7 @@ final class NetemBands {
         private final int band;
         private final int number;
         private final String parent;
-        private boolean ended;
+        private boolean healed;
 
         Stage(int band, int number, String parent) {
             this.band = band;
@@ -70,7 +70,7 @@ final class NetemBands {
             return Integer.toHexString(number);
         }
 
-        String place() {
+        String selector() {
             return "dev " + device + " parent " + parent + " handle " + handle() + ":";
         }
     }
@@ -80,7 +80,7 @@ final class NetemBands {
      *
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    synchronized Imposed impose(Netem netem, List<String> addresses) {
+    synchronized ActiveLinkImpairment impose(Netem netem, List<String> addresses) {
         List<String> lines = new ArrayList<>();
         List<Stage> stages = new ArrayList<>();
         if (chains.isEmpty()) {
@@ -92,8 +92,8 @@ final class NetemBands {
             String parent = chain.isEmpty()
                     ? ROOT + Integer.toHexString(band)
                     : chain.get(chain.size() - 1).handle() + ":1";
-            Stage stage = new Stage(band, Netem.free(this::taken), parent);
-            lines.add("qdisc add " + stage.place() + " " + netem.arguments());
+            Stage stage = new Stage(band, Netem.firstFree(this::taken), parent);
+            lines.add("qdisc add " + stage.selector() + " " + netem.arguments());
             if (chain.isEmpty()) {
                 lines.add("filter add dev " + device + " parent " + ROOT + " protocol ip prio " + band
                         + " u32 match ip dst " + address + "/32 flowid " + parent);
@@ -107,7 +107,7 @@ final class NetemBands {
             remove(stages);
             throw e;
         }
-        return new OnBands(netem, stages);
+        return new BandImpairment(netem, stages);
     }
 
     private boolean taken(int number) {
@@ -118,78 +118,78 @@ final class NetemBands {
      * Stops impairing new packets, drains the qdiscs, and then deletes them. Deleting a qdisc drops its queued packets.
      */
     private void remove(List<Stage> stages) {
-        stages.forEach(stage -> stage.ended = true);
+        stages.forEach(stage -> stage.healed = true);
         List<String> lines = new ArrayList<>();
-        List<Stage> quiet = new ArrayList<>();
-        List<Stage> first = new ArrayList<>();
-        List<Stage> doomed = new ArrayList<>();
+        List<Stage> toDisable = new ArrayList<>();
+        List<Stage> subtreeRoots = new ArrayList<>();
+        List<Stage> toDelete = new ArrayList<>();
         for (int band : stages.stream().map(stage -> stage.band).collect(Collectors.toCollection(TreeSet::new))) {
             List<Stage> chain = chains.getOrDefault(band, List.of());
             int kept = chain.size();
-            while (kept > 0 && chain.get(kept - 1).ended) {
+            while (kept > 0 && chain.get(kept - 1).healed) {
                 kept--;
             }
             if (kept == 0) {
                 lines.add("filter del dev " + device + " parent " + ROOT + " protocol ip prio " + band);
             } else {
-                stages.stream().filter(stage -> stage.band == band).forEach(quiet::add);
+                stages.stream().filter(stage -> stage.band == band).forEach(toDisable::add);
             }
             if (kept < chain.size()) {
-                first.add(chain.get(kept));
-                doomed.addAll(chain.subList(kept, chain.size()));
+                subtreeRoots.add(chain.get(kept));
+                toDelete.addAll(chain.subList(kept, chain.size()));
             }
         }
-        quiet.forEach(stage -> lines.add("qdisc change " + stage.place() + " " + Netem.NOTHING));
-        shell.run(Netem.removal(lines));
-        awaitEmpty(doomed);
-        boolean all = chains.values().stream().allMatch(doomed::containsAll);
-        if (!doomed.isEmpty()) {
-            shell.run(Netem.removal(
-                    all
+        toDisable.forEach(stage -> lines.add("qdisc change " + stage.selector() + " " + Netem.NO_OP));
+        shell.run(Netem.forcedBatch(lines));
+        awaitDrained(toDelete);
+        boolean deleteRoot = chains.values().stream().allMatch(toDelete::containsAll);
+        if (!toDelete.isEmpty()) {
+            shell.run(Netem.forcedBatch(
+                    deleteRoot
                             ? List.of("qdisc del dev " + device + " root handle " + ROOT)
-                            : first.stream()
-                                    .map(stage -> "qdisc del " + stage.place())
+                            : subtreeRoots.stream()
+                                    .map(stage -> "qdisc del " + stage.selector())
                                     .toList()));
         }
-        requireGone(quiet, doomed, all);
-        chains.values().forEach(chain -> chain.removeAll(doomed));
+        verifyRemoved(toDisable, toDelete, deleteRoot);
+        chains.values().forEach(chain -> chain.removeAll(toDelete));
         chains.values().removeIf(List::isEmpty);
     }
 
     /** Waits up to 500 ms for the qdiscs to drain. Packets still queued on a rate-limited link after that are lost. */
-    private void awaitEmpty(Collection<Stage> doomed) {
-        String look = SHOW + device;
-        for (int i = 0; i < LOOKS && !doomed.isEmpty(); i++) {
-            Map<String, Counters> counters = Counters.parse(shell.run(look));
-            if (doomed.stream()
-                    .allMatch(stage -> Counters.of(stage.handle(), counters).waiting() == 0)) {
+    private void awaitDrained(Collection<Stage> toDelete) {
+        String command = SHOW + device;
+        for (int i = 0; i < MAX_DRAIN_POLLS && !toDelete.isEmpty(); i++) {
+            Map<String, Counters> counters = Counters.parse(shell.run(command));
+            if (toDelete.stream()
+                    .allMatch(stage -> Counters.of(stage.handle(), counters).backlog() == 0)) {
                 return;
             }
-            look = "sleep 0.02; " + SHOW + device;
+            command = "sleep 0.02; " + SHOW + device;
         }
     }
 
-    private void requireGone(List<Stage> quiet, List<Stage> doomed, boolean all) {
+    private void verifyRemoved(List<Stage> toDisable, List<Stage> toDelete, boolean deleteRoot) {
         for (String line : shell.run("tc qdisc show dev " + device).split("\n")) {
-            boolean left = ofAny(doomed, line)
-                    || (all && line.contains(" " + ROOT + " "))
-                    || (IMPAIRED.matcher(line).find() && ofAny(quiet, line));
-            if (left) {
+            boolean remains = matchesAny(toDelete, line)
+                    || (deleteRoot && line.contains(" " + ROOT + " "))
+                    || (IMPAIRED.matcher(line).find() && matchesAny(toDisable, line));
+            if (remains) {
                 throw new FaultException("could not remove netem impairment: " + line);
             }
         }
     }
 
-    private static boolean ofAny(List<Stage> stages, String line) {
+    private static boolean matchesAny(List<Stage> stages, String line) {
         return stages.stream().anyMatch(stage -> line.startsWith("qdisc netem " + stage.handle() + ":"));
     }
 
-    private final class OnBands implements Imposed {
+    private final class BandImpairment implements ActiveLinkImpairment {
         private final Netem netem;
         private final List<Stage> stages;
         private boolean closed;
 
-        OnBands(Netem netem, List<Stage> stages) {
+        BandImpairment(Netem netem, List<Stage> stages) {
             this.netem = netem;
             this.stages = stages;
         }
@@ -203,7 +203,7 @@ final class NetemBands {
                 Map<String, Counters> counters = Counters.parse(shell.run(SHOW + device));
                 return stages.stream()
                         .map(stage -> Counters.of(stage.handle(), counters))
-                        .mapToLong(netem.hits())
+                        .mapToLong(netem.affectedPackets())
                         .sum();
             }
         }

@@ -4,7 +4,7 @@ import static io.schism.harness.environment.network.Netem.DEVICE;
 
 import io.schism.harness.environment.network.Netem.Counters;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,18 +43,18 @@ final class NetemLanes {
      *
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    synchronized Imposed impose(Netem netem, List<String> addresses) {
-        int lane = Netem.free(lanes::contains);
+    synchronized ActiveLinkImpairment impose(Netem netem, List<String> addresses) {
+        int lane = Netem.firstFree(lanes::contains);
         List<String> lines = new ArrayList<>();
         lines.add("qdisc add dev " + device(lane) + " root handle 1: " + netem.arguments());
         if (lanes.isEmpty()) {
             lines.add("qdisc add dev " + DEVICE + " clsact");
         }
         lanes.add(lane);
-        double share = netem.share().orElse(1);
+        double fraction = netem.fraction().orElse(1);
         for (String address : addresses) {
             lines.add("filter add dev " + DEVICE + " egress protocol ip prio " + lane + " bpf bytecode '"
-                    + Netem.bytecode(address, share) + "' action mirred egress redirect dev " + device(lane));
+                    + Netem.bytecode(address, fraction) + "' action mirred egress redirect dev " + device(lane));
         }
         try {
             // Disable IPv6 address generation, so that the kernel sends no packets of its own through the device.
@@ -64,7 +64,7 @@ final class NetemLanes {
             remove(lane);
             throw e;
         }
-        return new OnLane(lane, netem);
+        return new LaneImpairment(lane, netem);
     }
 
     private static String device(int lane) {
@@ -78,22 +78,22 @@ final class NetemLanes {
         if (lanes.equals(Set.of(lane))) {
             lines.add("qdisc del dev " + DEVICE + " clsact");
         }
-        shell.run(Netem.removal(lines));
+        shell.run(Netem.forcedBatch(lines));
         shell.run("ip link del " + device(lane) + " || true");
-        String left = shell.run("ip -o link show; tc filter show dev " + DEVICE + " egress 2>/dev/null || true");
-        if (Pattern.compile("\\b" + device(lane) + "\\b").matcher(left).find()) {
+        String listing = shell.run("ip -o link show; tc filter show dev " + DEVICE + " egress 2>/dev/null || true");
+        if (Pattern.compile("\\b" + device(lane) + "\\b").matcher(listing).find()) {
             throw new FaultException(
-                    "could not remove netem impairment: " + device(lane) + " is still listed in " + left);
+                    "could not remove netem impairment: " + device(lane) + " is still listed in " + listing);
         }
         lanes.remove(lane);
     }
 
-    private final class OnLane implements Imposed {
+    private final class LaneImpairment implements ActiveLinkImpairment {
         private final int lane;
         private final Netem netem;
         private boolean closed;
 
-        OnLane(int lane, Netem netem) {
+        LaneImpairment(int lane, Netem netem) {
             this.lane = lane;
             this.netem = netem;
         }
@@ -103,7 +103,7 @@ final class NetemLanes {
             synchronized (NetemLanes.this) {
                 return closed
                         ? 0
-                        : netem.hits()
+                        : netem.affectedPackets()
                                 .applyAsLong(Counters.of(
                                         "1", Counters.parse(shell.run("tc -s qdisc show dev " + device(lane)))));
             }

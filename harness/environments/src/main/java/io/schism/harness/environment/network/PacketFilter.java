@@ -2,10 +2,10 @@ package io.schism.harness.environment.network;
 
 import io.schism.harness.environment.machine.Machine;
 import io.schism.harness.environment.machine.ProgramSession;
-import io.schism.harness.environment.network.Machines.End;
+import io.schism.harness.environment.network.Machines.LinkEnd;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,8 +31,8 @@ final class PacketFilter {
 
     private final Function<Node, ? extends Machine> machine;
     private final Machines machines;
-    private final Function<End, List<String>> matchers;
-    private final AtomicInteger numbers = new AtomicInteger();
+    private final Function<LinkEnd, List<String>> matchers;
+    private final AtomicInteger nextId = new AtomicInteger();
     private final Map<Node, Optional<NftSession>> sessions = new ConcurrentHashMap<>();
 
     /**
@@ -40,7 +40,8 @@ final class PacketFilter {
      *
      * @param matchers returns mutually exclusive nftables match expressions for the packets of a link
      */
-    PacketFilter(Function<Node, ? extends Machine> machine, Machines machines, Function<End, List<String>> matchers) {
+    PacketFilter(
+            Function<Node, ? extends Machine> machine, Machines machines, Function<LinkEnd, List<String>> matchers) {
         this.machine = machine;
         this.machines = machines;
         this.matchers = matchers;
@@ -57,61 +58,61 @@ final class PacketFilter {
      * @param rule the nftables statement for matching packets, such as {@code counter drop}
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    Imposed impose(String rule, Collection<Link> links) {
-        String chain = "i" + numbers.incrementAndGet();
-        Map<Node, List<End>> ends = machines.ends(links);
+    ActiveLinkImpairment impose(String rule, Collection<Link> links) {
+        String chain = "i" + nextId.incrementAndGet();
+        Map<Node, List<LinkEnd>> ends = machines.ends(links);
         return machines.impose(
                 ends.keySet(),
                 node -> {
                     List<String> statements = new ArrayList<>(chains(chain));
-                    for (End end : ends.getOrDefault(node, List.of())) {
+                    for (LinkEnd end : ends.getOrDefault(node, List.of())) {
                         for (String condition : matchers.apply(end)) {
                             statements.add("add rule inet " + TABLE + " " + chain + (end.outgoing() ? "o " : " ")
                                     + condition + " " + rule);
                         }
                     }
-                    change(node, statements);
+                    apply(node, statements);
                 },
-                node -> packets(node, chain),
+                node -> packetCount(node, chain),
                 node -> {
                     // Add the chains first, so that deleting them succeeds even if they were missing.
                     List<String> statements = new ArrayList<>(chains(chain));
                     statements.add("delete chain inet " + TABLE + " " + chain);
                     statements.add("delete chain inet " + TABLE + " " + chain + "o");
-                    change(node, statements);
+                    apply(node, statements);
                 });
     }
 
     /** Returns statements that create the table and an impairment's input and output chains, if missing. */
     private static List<String> chains(String chain) {
-        return List.of("add table inet " + TABLE, base(chain, "input"), base(chain + "o", "output"));
+        return List.of("add table inet " + TABLE, baseChain(chain, "input"), baseChain(chain + "o", "output"));
     }
 
-    private static String base(String chain, String hook) {
+    private static String baseChain(String chain, String hook) {
         return "add chain inet " + TABLE + " " + chain + " { type filter hook " + hook
                 + " priority -300; policy accept; }";
     }
 
     /** Matches all packets from or to the remote address of the link. */
-    static List<String> ofAddress(End end) {
+    static List<String> matchAddress(LinkEnd end) {
         return List.of((end.outgoing() ? "ip daddr " : "ip saddr ") + end.address());
     }
 
-    private long packets(Node node, String chain) {
+    private long packetCount(Node node, String chain) {
         String listing = machines.run(
                 node,
                 "nft list chain inet " + TABLE + " " + chain + "; nft list chain inet " + TABLE + " " + chain + "o");
         return PACKETS.matcher(listing)
                 .results()
-                .mapToLong(counted -> Long.parseLong(counted.group(1)))
+                .mapToLong(match -> Long.parseLong(match.group(1)))
                 .sum();
     }
 
     /** Applies the statements atomically. */
-    private void change(Node node, List<String> statements) {
+    private void apply(Node node, List<String> statements) {
         Optional<NftSession> nft = session(node);
         if (nft.isPresent()) {
-            nft.get().change(String.join("; ", statements));
+            nft.get().apply(String.join("; ", statements));
         } else {
             machines.run(node, "nft -f - <<'EOF'\n" + String.join("\n", statements) + "\nEOF");
         }
@@ -120,7 +121,7 @@ final class PacketFilter {
     private Optional<NftSession> session(Node node) {
         return sessions.computeIfAbsent(node, name -> {
             NftSession nft = new NftSession(machine.apply(name).open("nft", "-i"));
-            if (nft.understood()) {
+            if (nft.isUsable()) {
                 return Optional.of(nft);
             }
             nft.close();
@@ -135,10 +136,10 @@ final class PacketFilter {
 
     /** An {@code nft -i} session. It applies each input line atomically and prints only errors. */
     private static final class NftSession {
-        private static final String MARK = "schism_end_of_output_";
+        private static final String END_MARKER = "schism_end_of_output_";
 
         private final ProgramSession nft;
-        private long number;
+        private long sequence;
 
         NftSession(ProgramSession nft) {
             this.nft = nft;
@@ -147,20 +148,20 @@ final class PacketFilter {
         /**
          * Returns whether the session's output can be parsed, which depends on the line editor that nft was built with.
          */
-        boolean understood() {
+        boolean isUsable() {
             try {
                 // The first response may start with warnings about the terminal.
-                var unused = answer("list ruleset inet");
-                return answer("list ruleset inet").isEmpty();
-            } catch (FaultException other) {
+                var unused = execute("list ruleset inet");
+                return execute("list ruleset inet").isEmpty();
+            } catch (FaultException e) {
                 return false;
             }
         }
 
-        void change(String statements) {
-            String complaint = answer(statements);
-            if (!complaint.isEmpty()) {
-                throw new FaultException("in " + nft.where() + ": nft: " + complaint);
+        void apply(String statements) {
+            String errors = execute(statements);
+            if (!errors.isEmpty()) {
+                throw new FaultException("in " + nft.location() + ": nft: " + errors);
             }
         }
 
@@ -168,19 +169,18 @@ final class PacketFilter {
          * Sends the statements and returns any error output. Then lists a nonexistent table, whose error marks the end
          * of the response.
          */
-        private synchronized String answer(String statements) {
-            String end = "list table inet " + MARK + ++number;
+        private synchronized String execute(String statements) {
+            String end = "list table inet " + END_MARKER + ++sequence;
             nft.send(statements + "\n" + end + "\n");
-            StringBuilder complaint = new StringBuilder();
+            StringBuilder errors = new StringBuilder();
             String previous = "";
             while (true) {
                 String line = nft.readLine(statements);
                 if (line.equals(end)) {
-                    return complaint.toString(); // drop the previous line: it is the marker's error
+                    return errors.toString(); // drop the previous line: it is the marker's error
                 }
                 if (!line.chars().allMatch(c -> c == '^' || c == '~' || Character.isWhitespace(c))) {
-                    complaint
-                            .append(complaint.isEmpty() || previous.isEmpty() ? "" : "; ")
+                    errors.append(errors.isEmpty() || previous.isEmpty() ? "" : "; ")
                             .append(previous);
                     previous = line;
                 }

@@ -56,11 +56,11 @@ record PacketImpairment(String kind, Optional<String> rule, Optional<Netem> nete
         return new PacketImpairment(impairment.kind(), Optional.of(rule), Optional.empty(), Optional.empty());
     }
 
-    private static PacketImpairment shaped(LinkImpairment impairment, Netem netem, String numbers) {
+    private static PacketImpairment shaped(LinkImpairment impairment, Netem netem, String arguments) {
         return new PacketImpairment(
                 impairment.kind(),
                 Optional.empty(),
                 Optional.of(netem),
-                Optional.of(impairment.kind() + " " + numbers));
+                Optional.of(impairment.kind() + " " + arguments));
     }
 }

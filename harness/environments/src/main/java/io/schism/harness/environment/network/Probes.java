@@ -4,7 +4,7 @@ import io.schism.harness.environment.machine.Machine;
 import io.schism.harness.environment.machine.MachineShell;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
-import io.schism.nemesis.target.ProbeAnswers;
+import io.schism.nemesis.target.ProbeResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  * they do not delay rule changes. Thread-safe.
  */
 final class Probes {
-    private static final String PATIENCE_SECONDS = "0.4";
+    private static final String TIMEOUT_SECONDS = "0.4";
 
     private final Function<Node, ? extends Machine> machine;
     private final Machines machines;
@@ -42,32 +42,32 @@ final class Probes {
     }
 
     /** Sends one probe per pair of nodes that the links connect. Returns empty if there are only client links. */
-    Optional<ProbeAnswers> probe(Collection<Link> links) {
+    Optional<ProbeResults> probe(Collection<Link> links) {
         Map<Node, List<Link>> pairs = pairs(links);
         if (pairs.isEmpty()) {
             return Optional.empty();
         }
-        ConcurrentMap<String, Optional<Duration>> answers = new ConcurrentHashMap<>();
-        machines.onEach(pairs.keySet(), node -> {
-            List<Link> mine = pairs.getOrDefault(node, List.of());
-            String[] lines = shell(node).run(script(mine)).split("\n");
+        ConcurrentMap<String, Optional<Duration>> roundTrips = new ConcurrentHashMap<>();
+        machines.forEachInParallel(pairs.keySet(), node -> {
+            List<Link> outgoing = pairs.getOrDefault(node, List.of());
+            String[] lines = shell(node).run(script(outgoing)).split("\n");
             for (String line : lines) {
-                String[] words = line.split(" ");
-                answers.put(
-                        ProbeAnswers.pair(mine.get(Integer.parseInt(words[0]))),
-                        words.length < 2
+                String[] fields = line.split(" ");
+                roundTrips.put(
+                        ProbeResults.pair(outgoing.get(Integer.parseInt(fields[0]))),
+                        fields.length < 2
                                 ? Optional.empty()
-                                : Optional.of(Duration.ofNanos(Long.parseLong(words[1]) * 1_000)));
+                                : Optional.of(Duration.ofNanos(Long.parseLong(fields[1]) * 1_000)));
             }
         });
-        return Optional.of(new ProbeAnswers(answers));
+        return Optional.of(new ProbeResults(roundTrips));
     }
 
     private static Map<Node, List<Link>> pairs(Collection<Link> links) {
         Map<String, Link> pairs = new TreeMap<>();
         for (Link link : links) {
             if (!link.from().equals(Node.CLIENTS) && !link.to().equals(Node.CLIENTS)) {
-                pairs.putIfAbsent(ProbeAnswers.pair(link), link);
+                pairs.putIfAbsent(ProbeResults.pair(link), link);
             }
         }
         Map<Node, List<Link>> bySender = new TreeMap<>();
@@ -85,7 +85,7 @@ final class Probes {
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < links.size(); i++) {
             script.append("timeout ")
-                    .append(PATIENCE_SECONDS)
+                    .append(TIMEOUT_SECONDS)
                     .append(" bash -c 'a=${EPOCHREALTIME/./}; error=$( { exec 3<>/dev/tcp/")
                     .append(machines.address(links.get(i).to()))
                     .append('/')

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.network;
 
-import io.schism.harness.environment.network.Machines.End;
+import io.schism.harness.environment.network.Machines.LinkEnd;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -15,7 +15,7 @@ enum QueueRules {
     /** Uses nftables. Requires {@code CONFIG_NFT_QUEUE}. */
     NFT {
         @Override
-        String add(String chain, List<End> ends) {
+        String add(String chain, List<LinkEnd> ends) {
             return nft("add table inet " + TABLE + chains(chain)
                     + ends.stream()
                             .map(end -> "\nadd rule inet " + TABLE + " " + (end.outgoing() ? chain + "o" : chain)
@@ -32,10 +32,10 @@ enum QueueRules {
         }
 
         private String chains(String chain) {
-            return base(chain, "input") + base(chain + "o", "output");
+            return baseChain(chain, "input") + baseChain(chain + "o", "output");
         }
 
-        private String base(String chain, String hook) {
+        private String baseChain(String chain, String hook) {
             return "\nadd chain inet " + TABLE + " " + chain + " { type filter hook " + hook
                     + " priority -150; policy accept; }";
         }
@@ -47,24 +47,24 @@ enum QueueRules {
     /** Uses legacy iptables, where each restore is atomic. Requires {@code CONFIG_NETFILTER_XT_TARGET_NFQUEUE}. */
     IPTABLES {
         @Override
-        String add(String chain, List<End> ends) {
+        String add(String chain, List<LinkEnd> ends) {
             return restore(":" + chain + " - [0:0]\n:" + chain + "o - [0:0]\n"
                     + ends.stream()
                             .map(end -> "-A " + (end.outgoing() ? chain + "o -d " : chain + " -s ") + end.address()
                                     + " -j NFQUEUE --queue-num " + QUEUE + " --queue-bypass\n")
                             .collect(Collectors.joining())
-                    + "-A INPUT" + unseen(chain) + "\n-A OUTPUT" + unseen(chain + "o"));
+                    + "-A INPUT" + jumpIfUnmarked(chain) + "\n-A OUTPUT" + jumpIfUnmarked(chain + "o"));
         }
 
         @Override
         String remove(String chain) {
-            String there = "iptables-legacy -n -L " + chain + " >/dev/null 2>&1";
-            return "! " + there + " || "
-                    + restore("-D INPUT" + unseen(chain) + "\n-D OUTPUT" + unseen(chain + "o") + "\n-F " + chain
-                            + "\n-F " + chain + "o\n-X " + chain + "\n-X " + chain + "o");
+            String chainExists = "iptables-legacy -n -L " + chain + " >/dev/null 2>&1";
+            return "! " + chainExists + " || "
+                    + restore("-D INPUT" + jumpIfUnmarked(chain) + "\n-D OUTPUT" + jumpIfUnmarked(chain + "o") + "\n-F "
+                            + chain + "\n-F " + chain + "o\n-X " + chain + "\n-X " + chain + "o");
         }
 
-        private String unseen(String chain) {
+        private String jumpIfUnmarked(String chain) {
             return " -m mark ! --mark " + MARK + " -j " + chain;
         }
 
@@ -81,7 +81,7 @@ enum QueueRules {
     private static final String TABLE = "schism";
 
     /** Returns the command that starts queueing the packets of the given links. */
-    abstract String add(String chain, List<End> ends);
+    abstract String add(String chain, List<LinkEnd> ends);
 
     /** Returns an idempotent command that removes the rules. */
     abstract String remove(String chain);

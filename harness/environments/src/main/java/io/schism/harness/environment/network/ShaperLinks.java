@@ -1,9 +1,9 @@
 package io.schism.harness.environment.network;
 
-import io.schism.harness.environment.network.Machines.End;
+import io.schism.harness.environment.network.Machines.LinkEnd;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.util.Collection;
 import java.util.List;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShaperLinks {
     /** Links to an unused address (RFC 5737), for probing whether rules can be created. */
-    private static final List<End> NOBODY =
-            List.of(new End(false, Node.CLIENTS, "192.0.2.1"), new End(true, Node.CLIENTS, "192.0.2.1"));
+    private static final List<LinkEnd> PROBE_LINKS =
+            List.of(new LinkEnd(false, Node.CLIENTS, "192.0.2.1"), new LinkEnd(true, Node.CLIENTS, "192.0.2.1"));
 
-    private final Machines pods;
+    private final Machines sidecars;
     private final String program;
-    private final AtomicInteger numbers = new AtomicInteger();
+    private final AtomicInteger nextId = new AtomicInteger();
     private @Nullable Support support;
 
     /**
@@ -32,8 +32,8 @@ final class ShaperLinks {
      *
      * @param program the command that runs a shaper in a sidecar, without arguments
      */
-    ShaperLinks(Machines pods, String program) {
-        this.pods = pods;
+    ShaperLinks(Machines sidecars, String program) {
+        this.sidecars = sidecars;
         this.program = program;
     }
 
@@ -41,36 +41,36 @@ final class ShaperLinks {
      * The result of probing one sidecar for NFQUEUE support.
      *
      * @param rules the backend that works
-     * @param refusal why no backend works, or an empty string
+     * @param unsupportedReason why no backend works, or an empty string
      */
-    private record Support(QueueRules rules, String refusal) {}
+    private record Support(QueueRules rules, String unsupportedReason) {}
 
     /**
      * Returns why the shaper is unsupported in the sidecars, or empty if it is supported. Probes once and caches the
      * result.
      */
-    Optional<String> refusal() {
-        return Optional.of(support().refusal).filter(reason -> !reason.isEmpty());
+    Optional<String> unsupportedReason() {
+        return Optional.of(support().unsupportedReason).filter(reason -> !reason.isEmpty());
     }
 
     private synchronized Support support() {
-        Support known = support;
-        if (known == null) {
-            known = probe();
-            support = known;
+        Support cached = support;
+        if (cached == null) {
+            cached = probe();
+            support = cached;
         }
-        return known;
+        return cached;
     }
 
     private Support probe() {
-        Node node = pods.nodes().get(0);
+        Node node = sidecars.nodes().get(0);
         StringBuilder reasons = new StringBuilder();
         try {
             start(node);
             for (QueueRules rules : QueueRules.values()) {
                 try {
-                    pods.run(node, rules.add("probe", NOBODY));
-                    pods.run(node, rules.remove("probe"));
+                    sidecars.run(node, rules.add("probe", PROBE_LINKS));
+                    sidecars.run(node, rules.remove("probe"));
                     return new Support(rules, "");
                 } catch (FaultException e) {
                     reasons.append(reasons.isEmpty() ? "" : "; ").append(Machines.reason(e));
@@ -84,14 +84,14 @@ final class ShaperLinks {
 
     /** Starts the shaper in a node's sidecar ahead of time. */
     void prepare(Node node) {
-        if (refusal().isEmpty()) {
+        if (unsupportedReason().isEmpty()) {
             start(node);
         }
     }
 
     /** Starts the shaper unless it is already running. It exits with the shell, which holds its stdin. */
     private void start(Node node) {
-        pods.run(
+        sidecars.run(
                 node,
                 "if ! kill -0 \"${SHAPER_PID:-none}\" 2>/dev/null; then\ncoproc SHAPER { exec " + program + " "
                         + QueueRules.QUEUE + " " + QueueRules.MARK + " 2>/tmp/shaper.log; }\n"
@@ -100,10 +100,10 @@ final class ShaperLinks {
     }
 
     /** Sends a command to a node's shaper and returns the part of the response after {@code ok}. */
-    private String tell(Node node, String order) {
-        return pods.run(
+    private String send(Node node, String command) {
+        return sidecars.run(
                 node,
-                "echo '" + order + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" response"
+                "echo '" + command + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" response"
                         + " && echo \"${response#ok}\" && [ \"${response%% *}\" = ok ]");
     }
 
@@ -113,28 +113,28 @@ final class ShaperLinks {
      * @param impairment the impairment in the shaper's syntax, such as {@code duplicate 0.1}
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    Imposed impose(String impairment, Collection<Link> links) {
-        int number = numbers.incrementAndGet();
-        Map<Node, List<End>> ends = pods.ends(links);
-        String chain = "q" + number;
-        return pods.impose(
+    ActiveLinkImpairment impose(String impairment, Collection<Link> links) {
+        int id = nextId.incrementAndGet();
+        Map<Node, List<LinkEnd>> ends = sidecars.ends(links);
+        String chain = "q" + id;
+        return sidecars.impose(
                 ends.keySet(),
                 node -> {
                     start(node);
-                    List<End> there = ends.getOrDefault(node, List.of());
-                    tell(node, order(number, impairment, there));
-                    pods.run(node, support().rules.add(chain, there));
+                    List<LinkEnd> nodeEnds = ends.getOrDefault(node, List.of());
+                    send(node, command(id, impairment, nodeEnds));
+                    sidecars.run(node, support().rules.add(chain, nodeEnds));
                 },
-                node -> Long.parseLong(tell(node, "count " + number).strip()),
-                node -> lift(node, number, chain));
+                node -> Long.parseLong(send(node, "count " + id).strip()),
+                node -> heal(node, id, chain));
     }
 
     /** Removes the rules first, because that heals the link even if the shaper has died. */
-    private void lift(Node node, int number, String chain) {
-        pods.run(node, support().rules.remove(chain));
-        pods.run(
+    private void heal(Node node, int id, String chain) {
+        sidecars.run(node, support().rules.remove(chain));
+        sidecars.run(
                 node,
-                "if [ -n \"${SHAPER_PID:-}\" ]; then echo 'lift " + number
+                "if [ -n \"${SHAPER_PID:-}\" ]; then echo 'lift " + id
                         + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" response; fi || true");
     }
 
@@ -142,8 +142,8 @@ final class ShaperLinks {
      * Returns the shaper command that impairs the links. The ID doubles as the random seed, so that a repeated run
      * selects the same packets.
      */
-    static String order(int number, String impairment, List<End> ends) {
-        return "impose " + number + " " + number + " " + impairment + " :"
+    static String command(int id, String impairment, List<LinkEnd> ends) {
+        return "impose " + id + " " + id + " " + impairment + " :"
                 + ends.stream()
                         .map(end -> (end.outgoing() ? " to " : " from ") + end.address())
                         .collect(Collectors.joining());

@@ -1,12 +1,12 @@
 package io.schism.harness.environment.network;
 
 import io.schism.harness.environment.machine.Machine;
-import io.schism.harness.environment.network.Machines.End;
+import io.schism.harness.environment.network.Machines.LinkEnd;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
-import io.schism.nemesis.target.ProbeAnswers;
+import io.schism.nemesis.target.ProbeResults;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,28 +23,28 @@ import java.util.function.Function;
 public final class SshNetwork implements NetworkControl {
     private final PacketFilter filter;
     private final Probes probes;
-    private final NetemDetours detours;
+    private final NetemRedirects redirects;
 
     /**
      * Creates the network control of a run.
      *
      * @param probePort one of the run's ports on which nothing listens
-     * @param parallel runs commands on several hosts concurrently
+     * @param executor runs commands on several hosts concurrently
      */
-    public SshNetwork(List<Node> nodes, Function<Node, ? extends Machine> machine, int probePort, Executor parallel) {
+    public SshNetwork(List<Node> nodes, Function<Node, ? extends Machine> machine, int probePort, Executor executor) {
         Machines machines = new Machines(
                 nodes,
                 node -> machine.apply(node).address(),
                 (node, command) -> machine.apply(node).shell().run(command),
                 "",
-                parallel);
-        this.filter = new PacketFilter(machine, machines, SshNetwork::ofTheRun);
-        this.detours = new NetemDetours(machines);
+                executor);
+        this.filter = new PacketFilter(machine, machines, SshNetwork::matchRunTraffic);
+        this.redirects = new NetemRedirects(machines);
         this.probes = new Probes(machine, machines, probePort);
     }
 
-    private static List<String> ofTheRun(End end) {
-        if (end.other().equals(Node.CLIENTS)) {
+    private static List<String> matchRunTraffic(LinkEnd end) {
+        if (end.remote().equals(Node.CLIENTS)) {
             return List.of(end.outgoing() ? "tcp sport @clients" : "tcp dport @clients");
         }
         String peer = (end.outgoing() ? "ip daddr " : "ip saddr ") + end.address();
@@ -58,20 +58,20 @@ public final class SshNetwork implements NetworkControl {
     }
 
     @Override
-    public Optional<String> refusal(LinkImpairment impairment) {
-        return PacketImpairment.of(impairment).rule().isPresent() ? Optional.empty() : detours.refusal();
+    public Optional<String> unsupportedReason(LinkImpairment impairment) {
+        return PacketImpairment.of(impairment).rule().isPresent() ? Optional.empty() : redirects.unsupportedReason();
     }
 
     @Override
-    public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
+    public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
         PacketImpairment packets = PacketImpairment.of(impairment);
         return packets.rule()
                 .map(rule -> filter.impose(rule, links))
-                .orElseGet(() -> detours.impose(packets.netem().orElseThrow(), links));
+                .orElseGet(() -> redirects.impose(packets.netem().orElseThrow(), links));
     }
 
     @Override
-    public Optional<ProbeAnswers> probe(Collection<Link> links) {
+    public Optional<ProbeResults> probe(Collection<Link> links) {
         return probes.probe(links);
     }
 }

@@ -16,24 +16,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LineProcess {
     private final Process process;
-    private final Writer orders;
-    private final BufferedReader answers;
+    private final Writer commands;
+    private final BufferedReader responses;
 
     /** Starts the process. */
     public LineProcess(ProcessBuilder builder) throws IOException {
         process = builder.start();
-        orders = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);
-        answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        commands = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);
+        responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    public void send(String order) throws IOException {
-        orders.write(order + "\n");
-        orders.flush();
+    public void send(String command) throws IOException {
+        commands.write(command + "\n");
+        commands.flush();
     }
 
     /** Waits for the next output line. Returns null once the process has exited. */
     public @Nullable String receive() throws IOException {
-        return answers.readLine();
+        return responses.readLine();
     }
 
     public long pid() {
@@ -41,14 +41,14 @@ public final class LineProcess {
     }
 
     /** Closes stdin and waits for the process to exit. Kills it if the timeout expires. */
-    public void end(Duration patience) {
+    public void stop(Duration timeout) {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
             // The process has already exited.
         }
         try {
-            if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {

@@ -90,16 +90,16 @@ public interface ProcessTable {
     final class Ps implements ProcessTable {
         @Override
         public char state(long pid) {
-            String answer = ask("stat=", pid);
-            return answer.isEmpty() ? GONE : answer.charAt(0);
+            String output = runPs("stat=", pid);
+            return output.isEmpty() ? GONE : output.charAt(0);
         }
 
         @Override
         public String command(long pid) {
-            return ask("command=", pid);
+            return runPs("command=", pid);
         }
 
-        private static String ask(String column, long pid) {
+        private static String runPs(String column, long pid) {
             try {
                 ProcessBuilder ps = new ProcessBuilder("ps", "-ww", "-o", column, "-p", Long.toString(pid))
                         .redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Finds programs by name, as a shell does. Stateless. */
 public final class SearchPath {
-    private static final List<String> FURTHER_FOLDERS =
+    private static final List<String> SYSTEM_DIRECTORIES =
             List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
 
     private SearchPath() {}
@@ -21,19 +21,20 @@ public final class SearchPath {
 
     /** Searches the PATH and then the system directories, such as {@code /usr/sbin}, which some users' PATH lacks. */
     public static Optional<Path> findAnywhere(String program) {
-        return find(program).or(() -> find(program, FURTHER_FOLDERS.stream()));
+        return find(program).or(() -> find(program, SYSTEM_DIRECTORIES.stream()));
     }
 
     /** Resolves a program that the user specified either as a path or as a name on the PATH. */
-    public static Optional<Path> named(String program) {
+    public static Optional<Path> resolve(String program) {
         return program.contains(File.separator)
                 ? Optional.of(Path.of(program)).filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
                 : find(program);
     }
 
     /** Returns the first executable with the given name in the given directories. */
-    public static Optional<Path> find(String program, Stream<String> folders) {
-        return folders.map(folder -> Path.of(folder.isEmpty() ? "." : folder, program))
+    public static Optional<Path> find(String program, Stream<String> directories) {
+        return directories
+                .map(directory -> Path.of(directory.isEmpty() ? "." : directory, program))
                 .filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
                 .findFirst();
     }

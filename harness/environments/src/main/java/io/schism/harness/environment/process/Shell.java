@@ -11,7 +11,7 @@ import java.util.Map;
  * would also kill the nodes, while the harness still needs them to heal faults and run the final reads. Immutable.
  */
 public final class Shell {
-    private static final long SIGNAL_SECONDS = 10;
+    private static final long SIGNAL_TIMEOUT_SECONDS = 10;
 
     private final List<String> session;
 
@@ -41,7 +41,7 @@ public final class Shell {
     }
 
     /** Returns whether each started process leads its own process group. */
-    public boolean groups() {
+    public boolean usesProcessGroups() {
         return !session.isEmpty();
     }
 
@@ -56,9 +56,10 @@ public final class Shell {
     /** Signals the process, or its whole process group if it leads one, because a node may be a wrapper script. */
     public void signal(String name, long pid) throws IOException {
         // Omit "--" before the PID, because the Debian and BusyBox shells reject it.
-        String target =
-                groups() ? "kill -" + name + " -" + pid + " || kill -" + name + " " + pid : "kill -" + name + " " + pid;
-        var unused = Subprocess.run(Duration.ofSeconds(SIGNAL_SECONDS), "sh", "-c", target);
+        String target = usesProcessGroups()
+                ? "kill -" + name + " -" + pid + " || kill -" + name + " " + pid
+                : "kill -" + name + " " + pid;
+        var unused = Subprocess.run(Duration.ofSeconds(SIGNAL_TIMEOUT_SECONDS), "sh", "-c", target);
     }
 
     /** Removes the proxy variables from an environment, because node traffic must use Schism's proxy. */

@@ -22,8 +22,9 @@ public final class Signals implements AutoCloseable {
      */
     public Signals(Shell shell) {
         try {
-            process = new LineProcess(shell.prepare(shell.groups() ? TO_GROUP : TO_PROCESS, List.of("schism-signals"))
-                    .redirectError(ProcessBuilder.Redirect.DISCARD));
+            process = new LineProcess(
+                    shell.prepare(shell.usesProcessGroups() ? TO_GROUP : TO_PROCESS, List.of("schism-signals"))
+                            .redirectError(ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {
             throw new FaultException("cannot start a shell that sends signals: " + e.getMessage(), e);
         }

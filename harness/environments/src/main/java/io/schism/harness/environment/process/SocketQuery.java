@@ -27,14 +27,14 @@ public final class SocketQuery {
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
     private final SystemCalls calls = LibraryLoader.create(SystemCalls.class).load("c");
-    private final byte[] answer = new byte[512];
+    private final byte[] response = new byte[512];
     private final int netlink = calls.socket(AF_NETLINK, SOCK_RAW_CLOSED_ON_EXEC, NETLINK_SOCK_DIAG);
 
     /**
      * Returns the inode of the loopback socket connected from port {@code from} to port {@code to}, if there is one.
      */
     public OptionalLong inode(int from, int to) {
-        return asked(request(from, LOOPBACK, to)).stream()
+        return query(request(from, LOOPBACK, to)).stream()
                 .mapToLong(socket -> Integer.toUnsignedLong(socket.getInt(INODE)))
                 .filter(inode -> inode != 0)
                 .findFirst();
@@ -42,18 +42,18 @@ public final class SocketQuery {
 
     /** Returns whether any process listens on the given loopback port. */
     public boolean listens(int port) {
-        return asked(request(port, new byte[LOOPBACK.length], 0))
+        return query(request(port, new byte[LOOPBACK.length], 0))
                 .filter(socket -> socket.get(STATE) == LISTENING)
                 .isPresent();
     }
 
     /** Returns a copy of the kernel's response, or empty if there is no such socket. */
-    private synchronized Optional<ByteBuffer> asked(byte[] request) {
+    private synchronized Optional<ByteBuffer> query(byte[] request) {
         if (netlink < 0 || calls.send(netlink, request, request.length, 0) < 0) {
             return Optional.empty();
         }
-        long length = calls.recv(netlink, answer, answer.length, 0);
-        ByteBuffer in = ByteBuffer.wrap(answer.clone()).order(ByteOrder.nativeOrder());
+        long length = calls.recv(netlink, response, response.length, 0);
+        ByteBuffer in = ByteBuffer.wrap(response.clone()).order(ByteOrder.nativeOrder());
         return length < INODE + Integer.BYTES || in.getShort(4) != SOCK_DIAG_BY_FAMILY
                 ? Optional.empty()
                 : Optional.of(in);

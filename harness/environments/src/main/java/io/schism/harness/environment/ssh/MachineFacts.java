@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** The facts that a host reported about itself before the run changed anything on it. Immutable. */
 final class MachineFacts {
-    private static final String FOLDER = "/var/lib/schism";
+    private static final String STATE_DIRECTORY = "/var/lib/schism";
 
     private final String host;
     private final Map<String, List<String>> facts = new HashMap<>();
@@ -21,76 +21,77 @@ final class MachineFacts {
     MachineFacts(String host, String lines) {
         this.host = host;
         lines.lines().forEach(line -> {
-            String[] words = line.split(" ", 2);
-            facts.computeIfAbsent(words[0], name -> new ArrayList<>()).add(words.length < 2 ? "" : words[1]);
+            String[] fields = line.split(" ", 2);
+            facts.computeIfAbsent(fields[0], name -> new ArrayList<>()).add(fields.length < 2 ? "" : fields[1]);
         });
     }
 
-    private List<String> all(String name) {
+    private List<String> values(String name) {
         return facts.getOrDefault(name, List.of());
     }
 
     /** Returns the host's own address on the SSH connection. */
     String address() {
-        return String.join("", all("address"));
+        return String.join("", values("address"));
     }
 
     /** Returns an ID that is equal for all aliases of the same host. */
     String identity() {
-        return String.join("", all("identity"));
+        return String.join("", values("identity"));
     }
 
     /** Returns the run that is currently using the host, if any. */
-    Optional<String> user() {
-        return all("taken").stream().findFirst();
+    Optional<String> activeRun() {
+        return values("taken").stream().findFirst();
     }
 
     /** Returns the dead run that left resources on the host, or an empty list if the host is clean. */
     List<String> leftovers() {
-        return all("left");
+        return values("left");
     }
 
     /** Returns the host's address and operating system, for display. */
     String description() {
-        return address() + ", " + String.join("", all("system"));
+        return address() + ", " + String.join("", values("system"));
     }
 
     /** Returns the reasons why the host cannot run a node, each with a hint. Empty if it can. */
-    List<String> refusals() {
-        List<String> refusals = new ArrayList<>();
-        if (identity().equals(identityOfThisMachine())) {
-            refusals.add("the harness itself runs on this host; list only other hosts, or use --env local");
+    List<String> unsupportedReasons() {
+        List<String> unsupportedReasons = new ArrayList<>();
+        if (identity().equals(localIdentity())) {
+            unsupportedReasons.add("the harness itself runs on this host; list only other hosts, or use --env local");
         }
-        if (all("consent").isEmpty()) {
-            refusals.add("fault injection is not enabled on this host; to enable it, run: ssh " + host
-                    + " 'sudo mkdir -p " + FOLDER + " && sudo touch " + FOLDER + "/may-break'");
+        if (values("consent").isEmpty()) {
+            unsupportedReasons.add("fault injection is not enabled on this host; to enable it, run: ssh " + host
+                    + " 'sudo mkdir -p " + STATE_DIRECTORY + " && sudo touch " + STATE_DIRECTORY + "/may-break'");
         }
-        user().ifPresent(run -> refusals.add("in use by run " + run + "; wait for it to finish"));
-        if (!all("lacks").isEmpty()) {
-            refusals.add("missing programs: " + String.join(", ", all("lacks"))
+        activeRun().ifPresent(run -> unsupportedReasons.add("in use by run " + run + "; wait for it to finish"));
+        if (!values("lacks").isEmpty()) {
+            unsupportedReasons.add("missing programs: " + String.join(", ", values("lacks"))
                     + " (Debian: apt-get install nftables util-linux coreutils tar)");
         }
-        all("busy")
-                .forEach(port ->
-                        refusals.add("port " + port + " is already in use; stop the program that listens on it"));
+        values("busy")
+                .forEach(port -> unsupportedReasons.add(
+                        "port " + port + " is already in use; stop the program that listens on it"));
         if (!address().matches("[0-9.]+")) {
-            refusals.add("SSH connected to " + (address().isEmpty() ? "an unknown address" : address())
+            unsupportedReasons.add("SSH connected to " + (address().isEmpty() ? "an unknown address" : address())
                     + ", but nodes need IPv4; set AddressFamily inet for this host in ~/.ssh/config");
         }
-        String processor = String.join("", all("processor"));
-        if (!processor.equals(processorOfThisMachine())) {
-            refusals.add("the host's architecture is " + processor + ", but the local binaries are built for "
-                    + processorOfThisMachine() + "; run the harness on a machine with the same architecture");
+        String architecture = String.join("", values("processor"));
+        if (!architecture.equals(localArchitecture())) {
+            unsupportedReasons.add(
+                    "the host's architecture is " + architecture + ", but the local binaries are built for "
+                            + localArchitecture() + "; run the harness on a machine with the same architecture");
         }
-        return refusals;
+        return unsupportedReasons;
     }
 
-    private static String processorOfThisMachine() {
+    private static String localArchitecture() {
         String name = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);
         return name.equals("amd64") ? "x86_64" : name;
     }
 
-    private static String identityOfThisMachine() {
+    private static String localIdentity() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip() + " "
                     + Files.readSymbolicLink(Path.of("/proc/self/ns/net"));

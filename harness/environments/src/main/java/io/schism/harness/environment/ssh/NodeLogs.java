@@ -14,22 +14,22 @@ import java.util.List;
 
 /** Streams node logs into the run directory, so that they are available even if a host is lost. Not thread-safe. */
 final class NodeLogs implements AutoCloseable {
-    private static final Duration REST = Duration.ofSeconds(5);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Path folder;
+    private final Path directory;
     private final List<Copy> copies = new ArrayList<>();
 
     private record Copy(SshMachine machine, Path file, OutputStream out, SshSession session) {}
 
     /** Starts streaming each node's log to {@code NODE/output.log} in the given directory. */
-    NodeLogs(List<SshMachine> machines, Path folder) {
-        this.folder = folder;
+    NodeLogs(List<SshMachine> machines, Path directory) {
+        this.directory = directory;
         for (SshMachine machine : machines) {
             Path file = file(machine.node());
             try {
                 Files.createDirectories(file.getParent());
                 OutputStream out = Files.newOutputStream(file);
-                copies.add(new Copy(machine, file, out, machine.follow(out)));
+                copies.add(new Copy(machine, file, out, machine.followLog(out)));
             } catch (IOException e) {
                 throw new EnvironmentException("cannot write " + file + ": " + e.getMessage(), e);
             }
@@ -38,7 +38,7 @@ final class NodeLogs implements AutoCloseable {
 
     /** Returns the local copy of a node's log. */
     Path file(Node node) {
-        return folder.resolve(node.name()).resolve("output.log");
+        return directory.resolve(node.name()).resolve("output.log");
     }
 
     /** Kills the nodes and waits for the rest of their logs from each host that still responds. */
@@ -50,8 +50,11 @@ final class NodeLogs implements AutoCloseable {
                 copy.machine.run("await", "DEAD", 5);
                 long size = Long.parseLong(copy.machine.run("log_size"));
                 var unused = Polling.until(
-                        there -> there >= size, () -> copy.file.toFile().length(), Duration.ofMillis(10), REST);
-            } catch (FaultException gone) {
+                        copiedBytes -> copiedBytes >= size,
+                        () -> copy.file.toFile().length(),
+                        Duration.ofMillis(10),
+                        DRAIN_TIMEOUT);
+            } catch (FaultException ignored) {
                 // The host is unreachable; keep the partial log.
             }
             copy.session.close();

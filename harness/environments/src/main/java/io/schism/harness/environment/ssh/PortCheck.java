@@ -23,24 +23,24 @@ final class PortCheck {
      * Returns, for each host, a message for every source that cannot reach its ports. The list is empty if all ports
      * are reachable.
      */
-    static Map<String, List<String>> problems(SshMachines machines, List<SshMachine> checked) {
+    static Map<String, List<String>> problems(SshMachines machines, List<SshMachine> hosts) {
         Map<String, List<String>> problems = new ConcurrentHashMap<>();
-        machines.onEach(checked, target -> {
-            List<String> found = new ArrayList<>();
+        machines.forEachInParallel(hosts, target -> {
+            List<String> messages = new ArrayList<>();
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(target.address(), SshMachine.CLIENT_PORT), TIMEOUT_SECONDS * 1000);
             } catch (ConnectException refused) {
                 // The host itself responded.
             } catch (IOException e) {
-                found.add("clients on this machine cannot reach " + target.address() + ":" + SshMachine.CLIENT_PORT
+                messages.add("clients on this machine cannot reach " + target.address() + ":" + SshMachine.CLIENT_PORT
                         + " (" + e.getMessage() + "); open that port in the firewall");
             }
-            for (SshMachine source : checked) {
+            for (SshMachine source : hosts) {
                 if (!source.host().equals(target.host())) {
-                    found.addAll(problems(source, target));
+                    messages.addAll(problems(source, target));
                 }
             }
-            problems.put(target.host(), found);
+            problems.put(target.host(), messages);
         });
         return problems;
     }

@@ -4,13 +4,13 @@ import io.schism.harness.environment.CpuLimits;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Launcher;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.network.SshNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.Recurring;
+import io.schism.nemesis.RecurringTask;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.CpuControl;
@@ -40,15 +40,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * checks. A reaper on each host cleans up when the run ends, even if the harness crashes. Thread-safe.
  */
 public final class SshEnvironment implements Environment {
-    private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(2);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
     private static final int SAMPLES = 30;
 
     private final SshMachines machines;
     private final List<Node> nodes;
-    private final Recurring signs;
+    private final RecurringTask heartbeats;
     private final SshNetwork network;
-    private final RootFolders roots;
-    private final SshGroups groups;
+    private final RootDirectories roots;
+    private final SshCgroups groups;
     private final CpuLimits cpu;
     private final SshProcesses processes;
     private final SshProvisioning provisioning;
@@ -57,36 +57,38 @@ public final class SshEnvironment implements Environment {
     /** Completes with the reason if a host is permanently lost. Cancelled when the run ends. */
     private final CompletableFuture<String> lost = new CompletableFuture<>();
 
-    private SshEnvironment(SshProgram ssh, SshOptions options) {
+    private SshEnvironment(SshClient ssh, SshOptions options) {
         machines = new SshMachines(ssh, options.hosts(), host -> lost.complete("lost the connection to " + host));
-        signs = Recurring.start("ssh heartbeat", SIGN_OF_LIFE, round -> {
-            machines.all().forEach(SshMachine::goOn);
+        heartbeats = RecurringTask.start("ssh heartbeat", HEARTBEAT_INTERVAL, round -> {
+            machines.all().forEach(SshMachine::sendHeartbeat);
             return true;
         });
         try {
-            refuse(options.hosts());
+            requireUsableHosts(options.hosts());
             nodes = machines.all().stream()
                     .limit(options.nodes())
                     .map(SshMachine::node)
                     .toList();
-            machines.onEach(machines.all(), machine -> machine.take(options.run()));
-            network = new SshNetwork(nodes, this::machine, SshMachine.PROBE_PORT, machines.parallel());
+            machines.forEachInParallel(machines.all(), machine -> machine.acquire(options.run()));
+            network = new SshNetwork(nodes, this::machine, SshMachine.PROBE_PORT, machines.executor());
             requireOpenPorts();
             logs = new NodeLogs(machines.all(), options.logs());
         } catch (RuntimeException e) {
-            FaultException.undo(e, this::release);
+            FaultException.rollBack(e, this::release);
             throw e;
         }
-        roots = new RootFolders(options.recipes(), options.narrator());
-        groups = new SshGroups(machines.all(), options.run());
+        roots = new RootDirectories(options.imageSpecs(), options.progress());
+        groups = new SshCgroups(machines.all(), options.run());
         cpu = new CpuLimits(groups::quotas);
-        processes = new SshProcesses(this::machine, this::site, sites(), roots, groups, options.monotonicRefusal());
+        processes = new SshProcesses(
+                this::machine, this::nodeConfig, nodeConfigs(), roots, groups, options.monotonicUnsupportedReason());
         provisioning = new SshProvisioning(
                 this::machine,
-                this::site,
+                this::nodeConfig,
                 machines.all().stream().map(SshMachine::node).skip(nodes.size()).toList(),
                 processes,
-                program -> machines.onEach(machines.all(), machine -> roots.on(machine, program)));
+                program ->
+                        machines.forEachInParallel(machines.all(), machine -> roots.ensureUploaded(machine, program)));
     }
 
     /**
@@ -95,28 +97,28 @@ public final class SshEnvironment implements Environment {
      * @throws EnvironmentException if a host is unreachable or fails a preflight check; no host is changed in that case
      */
     public static SshEnvironment create(SshOptions options) {
-        return create(SshProgram.ofThisMachine(), options);
+        return create(SshClient.ofThisMachine(), options);
     }
 
     /** Creates an environment with a custom SSH client, for tests. */
-    static SshEnvironment create(SshProgram ssh, SshOptions options) {
+    static SshEnvironment create(SshClient ssh, SshOptions options) {
         return new SshEnvironment(ssh, options);
     }
 
-    private void refuse(List<String> hosts) {
-        List<String> refusals = new ArrayList<>();
-        hosts.forEach(host -> machines.refusals(host).forEach(why -> refusals.add(host + ": " + why)));
-        if (!refusals.isEmpty()) {
-            throw new EnvironmentException(String.join(System.lineSeparator(), refusals));
+    private void requireUsableHosts(List<String> hosts) {
+        List<String> reasons = new ArrayList<>();
+        hosts.forEach(host -> machines.unsupportedReasons(host).forEach(reason -> reasons.add(host + ": " + reason)));
+        if (!reasons.isEmpty()) {
+            throw new EnvironmentException(String.join(System.lineSeparator(), reasons));
         }
     }
 
     private void requireOpenPorts() {
         Map<String, List<String>> problems = PortCheck.problems(machines, machines.all());
         for (SshMachine machine : machines.all()) {
-            List<String> found = problems.getOrDefault(machine.host(), List.of());
-            if (!found.isEmpty()) {
-                throw new EnvironmentException(machine.host() + ": " + found.get(0));
+            List<String> messages = problems.getOrDefault(machine.host(), List.of());
+            if (!messages.isEmpty()) {
+                throw new EnvironmentException(machine.host() + ": " + messages.get(0));
             }
         }
     }
@@ -128,14 +130,14 @@ public final class SshEnvironment implements Environment {
      * @param jitter the mean round-trip time minus the minimum
      * @param sync the mean latency of a small synchronous write
      */
-    public record Speed(Duration roundTrip, Duration jitter, Duration sync) {}
+    public record Latencies(Duration roundTrip, Duration jitter, Duration sync) {}
 
     /**
      * Measures network and disk latency. Requires at least two nodes.
      *
      * @throws EnvironmentException if a measurement fails
      */
-    public Speed measure() {
+    public Latencies measure() {
         List<LongSummaryStatistics> pairs = new ArrayList<>();
         long sync = 0;
         try {
@@ -154,7 +156,7 @@ public final class SshEnvironment implements Environment {
         }
         LongSummaryStatistics slowest =
                 Collections.max(pairs, Comparator.comparingDouble(LongSummaryStatistics::getAverage));
-        return new Speed(
+        return new Latencies(
                 Duration.of(slowest.getMin(), ChronoUnit.MICROS),
                 Duration.of(Math.round(slowest.getAverage()) - slowest.getMin(), ChronoUnit.MICROS),
                 Duration.of(sync, ChronoUnit.MICROS));
@@ -167,9 +169,9 @@ public final class SshEnvironment implements Environment {
                 .orElseThrow(() -> new FaultException("no host is assigned to " + node));
     }
 
-    private Site site(Node node) {
+    private NodeConfig nodeConfig(Node node) {
         String address = machine(node).address();
-        return new Site(
+        return new NodeConfig(
                 node,
                 address,
                 SshMachine.PEER_PORT,
@@ -191,17 +193,17 @@ public final class SshEnvironment implements Environment {
     }
 
     @Override
-    public List<Site> sites() {
-        return nodes.stream().map(this::site).toList();
+    public List<NodeConfig> nodeConfigs() {
+        return nodes.stream().map(this::nodeConfig).toList();
     }
 
     @Override
-    public void prepare(Set<Control<?>> needs) {
-        if (needs.contains(Control.LINKS) || needs.contains(Control.PACKETS)) {
-            machines.onEach(nodes, network::prepare);
+    public void prepare(Set<Control<?>> requiredControls) {
+        if (requiredControls.contains(Control.LINKS) || requiredControls.contains(Control.PACKETS)) {
+            machines.forEachInParallel(nodes, network::prepare);
         }
-        if (!Collections.disjoint(needs, ControlGroups.CONTROLS)) {
-            machines.onEach(machines.all(), groups::make);
+        if (!Collections.disjoint(requiredControls, ControlGroups.CONTROLS)) {
+            machines.forEachInParallel(machines.all(), groups::make);
         }
     }
 
@@ -209,9 +211,9 @@ public final class SshEnvironment implements Environment {
     public void start(Launcher launcher) {
         processes.launcher(launcher);
         try {
-            machines.onEach(nodes, processes::prepare);
+            machines.forEachInParallel(nodes, processes::prepare);
             for (Node node : nodes) {
-                if (!node.equals(nodes.get(0)) && !Polling.sleep(launcher.startsApart())) {
+                if (!node.equals(nodes.get(0)) && !Polling.sleep(launcher.startInterval())) {
                     throw new EnvironmentException("interrupted while starting the nodes");
                 }
                 processes.start(node);
@@ -262,7 +264,7 @@ public final class SshEnvironment implements Environment {
     }
 
     @Override
-    public Optional<String> lost() {
+    public Optional<String> lossReason() {
         return lost.isDone() && !lost.isCancelled() ? Optional.of(lost.join()) : Optional.empty();
     }
 
@@ -287,7 +289,7 @@ public final class SshEnvironment implements Environment {
             return;
         }
         lost.cancel(false);
-        processes.end();
+        processes.shutdown();
         roots.close();
         try {
             logs.close();
@@ -298,7 +300,7 @@ public final class SshEnvironment implements Environment {
 
     private void release() {
         lost.cancel(false);
-        signs.close();
+        heartbeats.close();
         machines.close();
     }
 }

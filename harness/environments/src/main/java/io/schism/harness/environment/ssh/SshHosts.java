@@ -1,6 +1,6 @@
 package io.schism.harness.environment.ssh;
 
-import io.schism.harness.environment.Finding;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.nemesis.FaultException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,22 +15,24 @@ public final class SshHosts {
      * problem, so that a suggested command always ends its message. Ports are probed only between otherwise usable
      * hosts.
      */
-    public static List<Finding> findings(List<String> hosts) {
-        return findings(SshProgram.ofThisMachine(), hosts);
+    public static List<DoctorCheck> check(List<String> hosts) {
+        return check(SshClient.ofThisMachine(), hosts);
     }
 
-    static List<Finding> findings(SshProgram ssh, List<String> hosts) {
+    static List<DoctorCheck> check(SshClient ssh, List<String> hosts) {
         try (SshMachines machines = new SshMachines(ssh, hosts, host -> {})) {
             List<SshMachine> candidates = machines.all().stream()
-                    .filter(machine -> machines.refusals(machine.host()).isEmpty())
+                    .filter(machine ->
+                            machines.unsupportedReasons(machine.host()).isEmpty())
                     .toList();
             Map<String, List<String>> blocked = PortCheck.problems(machines, candidates);
-            List<Finding> checks = new ArrayList<>();
+            List<DoctorCheck> checks = new ArrayList<>();
             for (String host : hosts) {
-                List<String> problems = blocked.getOrDefault(host, machines.refusals(host));
-                problems.forEach(problem -> checks.add(new Finding(host, false, problem)));
+                List<String> problems = blocked.getOrDefault(host, machines.unsupportedReasons(host));
+                problems.forEach(problem -> checks.add(new DoctorCheck(host, false, problem)));
                 if (problems.isEmpty()) {
-                    checks.add(new Finding(host, true, machines.of(host).facts().description()));
+                    checks.add(new DoctorCheck(
+                            host, true, machines.of(host).facts().description()));
                 }
             }
             return checks;
@@ -43,24 +45,24 @@ public final class SshHosts {
      * @return one status line per host
      */
     public static List<String> clean(List<String> hosts) {
-        return hosts.isEmpty() ? List.of() : clean(SshProgram.ofThisMachine(), hosts);
+        return hosts.isEmpty() ? List.of() : clean(SshClient.ofThisMachine(), hosts);
     }
 
-    static List<String> clean(SshProgram ssh, List<String> hosts) {
+    static List<String> clean(SshClient ssh, List<String> hosts) {
         try (SshMachines machines = new SshMachines(ssh, hosts, host -> {})) {
             return hosts.stream()
                     .map(host -> host + ": "
-                            + (machines.reached(host)
+                            + (machines.isConnected(host)
                                     ? clean(machines.of(host))
-                                    : machines.refusals(host).get(0)))
+                                    : machines.unsupportedReasons(host).get(0)))
                     .toList();
         }
     }
 
     private static String clean(SshMachine machine) {
         MachineFacts facts = machine.facts();
-        if (facts.user().isPresent()) {
-            return "skipped, in use by run " + facts.user().get();
+        if (facts.activeRun().isPresent()) {
+            return "skipped, in use by run " + facts.activeRun().get();
         }
         if (facts.leftovers().isEmpty()) {
             return "nothing to clean up";

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One SSH host. Connecting changes nothing on it; {@link #take} acquires it for a run, and {@link #close} cleans it up.
+ * One SSH host. Connecting changes nothing on it; {@link #acquire} acquires it for a run, and {@link #close} cleans it up.
  * Thread-safe.
  */
 final class SshMachine implements Machine, AutoCloseable {
@@ -25,28 +25,28 @@ final class SshMachine implements Machine, AutoCloseable {
     static final int CLIENT_PORT = 27379;
     static final int PEER_PORT = 27380;
 
-    private final SshProgram ssh;
+    private final SshClient ssh;
     private final String host;
     private final Node node;
-    private final Runnable lost;
+    private final Runnable onLoss;
     private final MachineShell control;
     private final MachineFacts facts;
     private final List<SshSession> sessions = new CopyOnWriteArrayList<>();
-    private volatile @Nullable SshSession guard;
+    private volatile @Nullable SshSession reaper;
     private volatile @Nullable MachineShell shell;
 
     /**
      * Connects to the host.
      *
-     * @param lost called when the connection or the reaper ends, including at the end of the run; must not block
+     * @param onLoss called when the connection or the reaper ends, including at the end of the run; must not block
      * @throws EnvironmentException if the connection fails
      */
-    SshMachine(SshProgram ssh, String host, Node node, Runnable lost) {
+    SshMachine(SshClient ssh, String host, Node node, Runnable onLoss) {
         this.ssh = ssh;
         this.host = host;
         this.node = node;
-        this.lost = lost;
-        this.control = new MachineShell(SshSession.open(ssh, host, lost));
+        this.onLoss = onLoss;
+        this.control = new MachineShell(SshSession.open(ssh, host, onLoss));
         this.facts = new MachineFacts(host, run("facts", PROBE_PORT, CLIENT_PORT, PEER_PORT));
     }
 
@@ -73,20 +73,20 @@ final class SshMachine implements Machine, AutoCloseable {
      *
      * @throws EnvironmentException if the reaper does not start
      */
-    void take(String run) {
-        SshSession session = session(lost);
-        guard = session;
+    void acquire(String run) {
+        SshSession session = session(onLoss);
+        reaper = session;
         session.send(quote("reaper", run, PROBE_PORT + ", " + PEER_PORT, CLIENT_PORT) + "\n");
-        String answer = session.readLine("reaper");
-        if (!answer.equals("ready")) {
-            throw new EnvironmentException(host + ": cannot start the reaper: " + answer);
+        String response = session.readLine("reaper");
+        if (!response.equals("ready")) {
+            throw new EnvironmentException(host + ": cannot start the reaper: " + response);
         }
-        shell = new MachineShell(session(lost));
+        shell = new MachineShell(session(onLoss));
     }
 
     /** Sends a heartbeat to the reaper. */
-    void goOn() {
-        SshSession session = guard;
+    void sendHeartbeat() {
+        SshSession session = reaper;
         if (session != null) {
             session.send("heartbeat\n");
         }
@@ -109,9 +109,9 @@ final class SshMachine implements Machine, AutoCloseable {
     }
 
     /** Opens a session that is closed at the end of the run. */
-    private SshSession session(Runnable onEnd) {
+    private SshSession session(Runnable onExit) {
         try {
-            SshSession session = SshSession.open(ssh, host, onEnd);
+            SshSession session = SshSession.open(ssh, host, onExit);
             sessions.add(session);
             return session;
         } catch (EnvironmentException e) {
@@ -124,26 +124,26 @@ final class SshMachine implements Machine, AutoCloseable {
      *
      * @throws FaultException if the command fails
      */
-    String run(Object... words) {
-        return control.run(quote(words));
+    String run(Object... arguments) {
+        return control.run(quote(arguments));
     }
 
     /** Runs a command with a local file as its stdin. */
-    void feed(Path file, Object... words) {
-        session(() -> {}).feed(file, quote(words));
+    void runWithInput(Path file, Object... arguments) {
+        session(() -> {}).runWithInput(file, quote(arguments));
     }
 
     /** Streams the node's log to the given stream until the returned session is closed. */
-    SshSession follow(OutputStream file) {
+    SshSession followLog(OutputStream file) {
         SshSession session = session(() -> {});
         session.follow("follow", file);
         return session;
     }
 
     /** Quotes the arguments and joins them into a shell command. */
-    private static String quote(Object... words) {
-        return Stream.of(words)
-                .map(word -> "'" + word.toString().replace("'", "'\\''") + "'")
+    private static String quote(Object... arguments) {
+        return Stream.of(arguments)
+                .map(argument -> "'" + argument.toString().replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
     }
 
@@ -154,7 +154,7 @@ final class SshMachine implements Machine, AutoCloseable {
      */
     @Override
     public void close() {
-        SshSession session = guard;
+        SshSession session = reaper;
         try {
             if (session != null) {
                 release(session);
@@ -171,7 +171,7 @@ final class SshMachine implements Machine, AutoCloseable {
             while (!session.readLine("end").equals("clean")) {
                 // Skip the output of earlier commands.
             }
-        } catch (FaultException gone) {
+        } catch (FaultException e) {
             run("clean_up"); // the reaper is gone; use the control shell if the host is still reachable
         }
     }

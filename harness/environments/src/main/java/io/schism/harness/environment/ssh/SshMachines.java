@@ -19,23 +19,23 @@ import java.util.stream.Collectors;
 
 /** Parallel connections to all configured hosts. Connecting changes nothing on them. Thread-safe. */
 final class SshMachines implements AutoCloseable {
-    private final SshProgram ssh;
+    private final SshClient ssh;
     private final List<String> hosts;
-    private final ExecutorService parallel = Executors.newCachedThreadPool(DaemonThread.named("schism-ssh"));
+    private final ExecutorService executor = Executors.newCachedThreadPool(DaemonThread.named("schism-ssh"));
     private final Map<String, SshMachine> connected = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     /**
-     * Connects to all hosts. Connection failures are reported by {@link #refusals}.
+     * Connects to all hosts. Connection failures are reported by {@link #unsupportedReasons}.
      *
-     * @param lost called with the name of a host whose connection has ended
+     * @param onLoss called with the name of a host whose connection has ended
      */
-    SshMachines(SshProgram ssh, List<String> hosts, Consumer<String> lost) {
+    SshMachines(SshClient ssh, List<String> hosts, Consumer<String> onLoss) {
         this.ssh = ssh;
         this.hosts = List.copyOf(hosts);
-        onEach(hosts, host -> {
+        forEachInParallel(hosts, host -> {
             try {
-                connected.put(host, new SshMachine(ssh, host, node(host), () -> lost.accept(host)));
+                connected.put(host, new SshMachine(ssh, host, node(host), () -> onLoss.accept(host)));
             } catch (EnvironmentException | FaultException e) {
                 failures.put(host, String.valueOf(e.getMessage()));
             }
@@ -47,8 +47,8 @@ final class SshMachines implements AutoCloseable {
         return new Node("n" + (hosts.indexOf(host) + 1));
     }
 
-    ExecutorService parallel() {
-        return parallel;
+    ExecutorService executor() {
+        return executor;
     }
 
     /** Returns the connected hosts, in their configured order. */
@@ -59,7 +59,7 @@ final class SshMachines implements AutoCloseable {
     }
 
     /** Returns whether the connection to the host succeeded. */
-    boolean reached(String host) {
+    boolean isConnected(String host) {
         return connected.containsKey(host);
     }
 
@@ -69,29 +69,30 @@ final class SshMachines implements AutoCloseable {
     }
 
     /** Returns the reasons why the host cannot run a node, each with a hint. Empty if it can. */
-    List<String> refusals(String host) {
+    List<String> unsupportedReasons(String host) {
         SshMachine machine = connected.get(host);
         if (machine == null) {
             return List.of(failures.getOrDefault(host, "no connection was attempted"));
         }
-        List<String> refusals = new ArrayList<>(machine.facts().refusals());
+        List<String> unsupportedReasons = new ArrayList<>(machine.facts().unsupportedReasons());
         all().stream()
                 .takeWhile(other -> other != machine)
                 .filter(other -> other.facts().identity().equals(machine.facts().identity()))
                 .findFirst()
-                .ifPresent(other -> refusals.add("same host as " + other.host() + "; list each host only once"));
-        return refusals;
+                .ifPresent(
+                        other -> unsupportedReasons.add("same host as " + other.host() + "; list each host only once"));
+        return unsupportedReasons;
     }
 
     /** Runs a step for each item in parallel and waits for all of them. Rethrows the first exception. */
-    <T> void onEach(List<T> where, Consumer<T> step) {
+    <T> void forEachInParallel(List<T> items, Consumer<T> step) {
         try {
-            CompletableFuture.allOf(where.stream()
-                            .map(each -> CompletableFuture.runAsync(() -> step.accept(each), parallel))
+            CompletableFuture.allOf(items.stream()
+                            .map(item -> CompletableFuture.runAsync(() -> step.accept(item), executor))
                             .toArray(CompletableFuture<?>[]::new))
                     .join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException known ? known : e;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 
@@ -102,23 +103,23 @@ final class SshMachines implements AutoCloseable {
      */
     @Override
     public void close() {
-        Map<String, String> left = new ConcurrentHashMap<>();
-        onEach(all(), machine -> {
+        Map<String, String> errors = new ConcurrentHashMap<>();
+        forEachInParallel(all(), machine -> {
             try {
                 machine.close();
             } catch (FaultException e) {
-                left.put(machine.host(), String.valueOf(e.getMessage()));
+                errors.put(machine.host(), String.valueOf(e.getMessage()));
             }
         });
-        parallel.shutdownNow();
+        executor.shutdownNow();
         ssh.close();
-        if (!left.isEmpty()) {
+        if (!errors.isEmpty()) {
             throw new EnvironmentException("could not confirm the cleanup of "
-                    + left.entrySet().stream()
+                    + errors.entrySet().stream()
                             .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
                             .collect(Collectors.joining(", "))
                     + "; a running host cleans itself up within 10 s. To be sure, run: ./schism clean --hosts "
-                    + String.join(",", left.keySet()));
+                    + String.join(",", errors.keySet()));
         }
     }
 }

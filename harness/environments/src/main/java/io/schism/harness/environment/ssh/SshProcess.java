@@ -28,10 +28,10 @@ final class SshProcess extends ShellProcess {
      * Returns why per-process clock skew is unsupported on the host, or empty if it is supported. Probes a
      * {@code sleep} process.
      */
-    static Optional<String> clockRefusal(SshMachine machine) {
+    static Optional<String> clockUnsupportedReason(SshMachine machine) {
         long pid = Long.parseLong(machine.run("sleeper"));
         try {
-            return VdsoProbe.refusal(new SshProcess(machine, pid, () -> false));
+            return VdsoProbe.unsupportedReason(new SshProcess(machine, pid, () -> false));
         } finally {
             machine.run("signal", "KILL", pid);
         }
@@ -39,7 +39,7 @@ final class SshProcess extends ShellProcess {
 
     /** Accurate to about 10 ms, provided that the host has never been suspended. */
     @Override
-    public long monotonicLead() throws IOException {
+    public long monotonicClockOffset() throws IOException {
         long before = System.nanoTime();
         double seconds = Double.parseDouble(run("cut -d ' ' -f 1 /proc/uptime"));
         return Math.round(seconds * 1e9) - before - (System.nanoTime() - before) / 2;
@@ -48,9 +48,9 @@ final class SshProcess extends ShellProcess {
     @Override
     public Stopped stop() throws IOException {
         try {
-            boolean byUs = !frozen.getAsBoolean()
+            boolean mustResume = !frozen.getAsBoolean()
                     && machine.run("suspend_process", pid).equals("stopped");
-            return stoppedUntil(byUs ? () -> machine.run("signal", "CONT", pid) : () -> {});
+            return stoppedUntil(mustResume ? () -> machine.run("signal", "CONT", pid) : () -> {});
         } catch (FaultException e) {
             throw new IOException("could not stop " + this + ": " + e.getMessage(), e);
         }

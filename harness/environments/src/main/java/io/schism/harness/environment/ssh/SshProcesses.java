@@ -1,9 +1,9 @@
 package io.schism.harness.environment.ssh;
 
 import io.schism.harness.clock.VdsoClocks;
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.Launcher;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
@@ -22,35 +22,35 @@ final class SshProcesses implements ProcessControl {
     private static final int GRACE_SECONDS = 10;
 
     private final Function<Node, SshMachine> machines;
-    private final Function<Node, Site> sites;
-    private final List<Site> founders;
-    private final RootFolders roots;
-    private final SshGroups groups;
+    private final Function<Node, NodeConfig> nodeConfigs;
+    private final List<NodeConfig> initialConfigs;
+    private final RootDirectories roots;
+    private final SshCgroups groups;
     private final VdsoClocks clocks;
-    private final Map<Node, Optional<String>> clockRefusals = new ConcurrentHashMap<>();
+    private final Map<Node, Optional<String>> clockUnsupportedReasons = new ConcurrentHashMap<>();
     /** The root directory from which each node was last started. */
-    private final Map<Node, String> rootFolders = new ConcurrentHashMap<>();
+    private final Map<Node, String> rootDirectories = new ConcurrentHashMap<>();
 
     private volatile @Nullable Launcher launcher;
 
     /** {@code founders} holds the configurations of the initial nodes. */
     SshProcesses(
             Function<Node, SshMachine> machines,
-            Function<Node, Site> sites,
-            List<Site> founders,
-            RootFolders roots,
-            SshGroups groups,
-            Optional<String> monotonicRefusal) {
+            Function<Node, NodeConfig> nodeConfigs,
+            List<NodeConfig> initialConfigs,
+            RootDirectories roots,
+            SshCgroups groups,
+            Optional<String> monotonicUnsupportedReason) {
         this.machines = machines;
-        this.sites = sites;
-        this.founders = List.copyOf(founders);
+        this.nodeConfigs = nodeConfigs;
+        this.initialConfigs = List.copyOf(initialConfigs);
         this.roots = roots;
         this.groups = groups;
         this.clocks = new VdsoClocks(
                 node -> pid(node).map(pid -> new SshProcess(machines.apply(node), pid, () -> groups.frozen(node))),
-                this::undisturbed,
-                this::clockRefusal,
-                monotonicRefusal);
+                this::withNodeLock,
+                this::clockUnsupportedReason,
+                monotonicUnsupportedReason);
     }
 
     /** Returns the control for per-process clocks. The system clocks of the hosts are never changed. */
@@ -58,64 +58,63 @@ final class SshProcesses implements ProcessControl {
         return clocks;
     }
 
-    private void undisturbed(Node node, Runnable work) {
+    private void withNodeLock(Node node, Runnable action) {
         synchronized (machines.apply(node)) {
-            work.run();
+            action.run();
         }
     }
 
-    private Optional<String> clockRefusal() {
-        return founders.stream()
-                .flatMap(site ->
-                        clockRefusals
-                                .computeIfAbsent(site.node(), node -> SshProcess.clockRefusal(machines.apply(node)))
-                                .stream())
+    private Optional<String> clockUnsupportedReason() {
+        return initialConfigs.stream()
+                .flatMap(config -> clockUnsupportedReasons
+                        .computeIfAbsent(config.node(), node -> SshProcess.clockUnsupportedReason(machines.apply(node)))
+                        .stream())
                 .findFirst();
     }
 
-    void launcher(Launcher starter) {
-        launcher = starter;
+    void launcher(Launcher newLauncher) {
+        launcher = newLauncher;
     }
 
     /** Prevents further starts, so that a fault that heals late cannot restart a node after the run has ended. */
-    void end() {
+    void shutdown() {
         launcher = null;
     }
 
     @Override
     public State state(Node node) {
-        return stateIn(machines.apply(node).run("state"));
+        return parseState(machines.apply(node).run("state"));
     }
 
     /**
      * Parses the output of {@code state} in {@code machine.sh}: a state, followed by the PID unless the node is dead.
      */
-    private static State stateIn(String answer) {
-        return State.valueOf(answer.split(" ")[0]);
+    private static State parseState(String output) {
+        return State.valueOf(output.split(" ")[0]);
     }
 
     @Override
     public Optional<Long> pid(Node node) {
-        String[] answer = machines.apply(node).run("state").split(" ");
-        return answer.length < 2 ? Optional.empty() : Optional.of(Long.parseLong(answer[1]));
+        String[] output = machines.apply(node).run("state").split(" ");
+        return output.length < 2 ? Optional.empty() : Optional.of(Long.parseLong(output[1]));
     }
 
     /** Uploads the node's binaries to its host. This is slow, so callers run it for all nodes in parallel. */
     void prepare(Node node) {
         Launcher current = launcher;
         if (current != null) {
-            var unused = roots.on(
+            var unused = roots.ensureUploaded(
                     machines.apply(node), launch(current, node).command().get(0));
         }
     }
 
-    private Launch launch(Launcher current, Node node) {
-        Site site = sites.apply(node);
-        List<Site> all = new ArrayList<>(founders);
-        if (!founders.contains(site)) {
-            all.add(site);
+    private LaunchSpec launch(Launcher current, Node node) {
+        NodeConfig config = nodeConfigs.apply(node);
+        List<NodeConfig> all = new ArrayList<>(initialConfigs);
+        if (!initialConfigs.contains(config)) {
+            all.add(config);
         }
-        return current.launch(site, all);
+        return current.launch(config, all);
     }
 
     @Override
@@ -129,12 +128,12 @@ final class SshProcesses implements ProcessControl {
             if (state(node) != State.DEAD) {
                 return;
             }
-            Launch here = launch(current, node);
-            groups.ready(node);
-            String root = roots.on(machine, here.command().get(0));
-            rootFolders.put(node, root);
-            here.files().forEach(file -> machine.feed(file, "receive", root + file));
-            if (stateIn(machine.run(words("launch", root, here))) == State.DEAD) {
+            LaunchSpec localLaunch = launch(current, node);
+            groups.prepareStart(node);
+            String root = roots.ensureUploaded(machine, localLaunch.command().get(0));
+            rootDirectories.put(node, root);
+            localLaunch.files().forEach(file -> machine.runWithInput(file, "receive", root + file));
+            if (parseState(machine.run(command("launch", root, localLaunch))) == State.DEAD) {
                 throw new FaultException(node + " exited immediately on " + machine.host() + ": "
                         + machine.run("log_tail", 3).replace('\n', ' '));
             }
@@ -143,28 +142,28 @@ final class SshProcesses implements ProcessControl {
     }
 
     /** Builds a call to a {@code machine.sh} function that runs a program in the given root directory. */
-    private static Object[] words(String way, String root, Launch here) {
-        Launch there = LocalImages.inImage(here);
-        List<Object> words =
-                new ArrayList<>(List.of(way, root, there.environment().size()));
-        there.environment().forEach((name, value) -> words.add(name + "=" + value));
-        words.addAll(there.command());
-        return words.toArray();
+    private static Object[] command(String function, String root, LaunchSpec localLaunch) {
+        LaunchSpec remoteLaunch = LocalImages.inImage(localLaunch);
+        List<Object> command = new ArrayList<>(
+                List.of(function, root, remoteLaunch.environment().size()));
+        remoteLaunch.environment().forEach((name, value) -> command.add(name + "=" + value));
+        command.addAll(remoteLaunch.command());
+        return command.toArray();
     }
 
     /**
      * Runs a tool to completion with the node's root and data directories, and returns its output. The node must have
      * been started at least once.
      */
-    String once(Node node, Path file, Function<String, List<String>> command) {
+    String runTool(Node node, Path file, Function<String, List<String>> command) {
         SshMachine machine = machines.apply(node);
-        String root = rootFolders.get(node);
+        String root = rootDirectories.get(node);
         if (root == null) {
             throw new FaultException(node + " has never been started, so its host has no binaries yet");
         }
-        String place = "/tmp/" + file.getFileName();
-        machine.feed(file, "receive", root + place);
-        return machine.run(words("run_tool", root, new Launch(command.apply(place), Map.of())));
+        String remotePath = "/tmp/" + file.getFileName();
+        machine.runWithInput(file, "receive", root + remotePath);
+        return machine.run(command("run_tool", root, new LaunchSpec(command.apply(remotePath), Map.of())));
     }
 
     @Override
@@ -179,7 +178,7 @@ final class SshProcesses implements ProcessControl {
             machine.run("signal_node", "TERM");
             machine.run("signal_node", "CONT"); // a stopped process handles only KILL and CONT
             groups.thaw(node);
-            if (stateIn(machine.run("await", State.DEAD, GRACE_SECONDS)) != State.DEAD) {
+            if (parseState(machine.run("await", State.DEAD, GRACE_SECONDS)) != State.DEAD) {
                 kill(node);
             }
         }
@@ -197,17 +196,17 @@ final class SshProcesses implements ProcessControl {
         }
     }
 
-    private void signal(Node node, String signal, State wanted) {
+    private void signal(Node node, String signal, State expected) {
         SshMachine machine = machines.apply(node);
         synchronized (machine) {
             machine.run("signal_node", signal);
-            if (wanted == State.DEAD) {
+            if (expected == State.DEAD) {
                 groups.thaw(node);
             }
-            State seen = stateIn(machine.run("await", wanted, GRACE_SECONDS));
-            if (seen != wanted) {
+            State actual = parseState(machine.run("await", expected, GRACE_SECONDS));
+            if (actual != expected) {
                 throw new FaultException(
-                        "expected " + node + " to be " + wanted + " after SIG" + signal + ", but it is " + seen);
+                        "expected " + node + " to be " + expected + " after SIG" + signal + ", but it is " + actual);
             }
         }
     }

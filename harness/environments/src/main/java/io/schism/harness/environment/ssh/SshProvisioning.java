@@ -1,8 +1,8 @@
 package io.schism.harness.environment.ssh;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -18,75 +18,75 @@ import java.util.function.Function;
 /** Adds nodes on spare hosts and manipulates the data of dead nodes. Thread-safe. */
 final class SshProvisioning implements Provisioning {
     private final Function<Node, SshMachine> machines;
-    private final Function<Node, Site> sites;
+    private final Function<Node, NodeConfig> nodeConfigs;
     private final Deque<Node> free;
-    private final int spare;
+    private final int spareCount;
     private final SshProcesses processes;
-    private final Consumer<String> send;
+    private final Consumer<String> upload;
 
     /**
      * @param free the nodes assigned to spare hosts
-     * @param send uploads a binary to all hosts
+     * @param upload uploads a binary to all hosts
      */
     SshProvisioning(
             Function<Node, SshMachine> machines,
-            Function<Node, Site> sites,
+            Function<Node, NodeConfig> nodeConfigs,
             Collection<Node> free,
             SshProcesses processes,
-            Consumer<String> send) {
+            Consumer<String> upload) {
         this.machines = machines;
-        this.sites = sites;
+        this.nodeConfigs = nodeConfigs;
         this.free = new ArrayDeque<>(free);
-        this.spare = free.size();
+        this.spareCount = free.size();
         this.processes = processes;
-        this.send = send;
+        this.upload = upload;
     }
 
     @Override
-    public Optional<String> addRefusal() {
-        return spare > 0
+    public Optional<String> addUnsupportedReason() {
+        return spareCount > 0
                 ? Optional.empty()
                 : Optional.of("no spare host for a new node; list more hosts in --hosts than --nodes");
     }
 
     @Override
-    public synchronized Site addNode() {
+    public synchronized NodeConfig addNode() {
         Node node = free.poll();
         if (node == null) {
-            throw new FaultException(addRefusal().orElse("all spare hosts are in use"));
+            throw new FaultException(addUnsupportedReason().orElse("all spare hosts are in use"));
         }
-        return sites.apply(node);
+        return nodeConfigs.apply(node);
     }
 
     @Override
-    public synchronized void removeNode(Node added) {
-        if (!free.contains(added)) {
-            processes.kill(added);
-            wipe(added);
-            free.add(added);
+    public synchronized void removeNode(Node node) {
+        if (!free.contains(node)) {
+            processes.kill(node);
+            wipe(node);
+            free.add(node);
         }
     }
 
     @Override
-    public long wipe(Node dead) {
-        requireDead(dead);
-        return Long.parseLong(machines.apply(dead).run("wipe"));
+    public long wipe(Node node) {
+        requireDead(node);
+        return Long.parseLong(machines.apply(node).run("wipe"));
     }
 
     @Override
     public String run(Node node, Path file, Function<String, List<String>> command) {
-        return processes.once(node, file, command);
+        return processes.runTool(node, file, command);
     }
 
     @Override
-    public void put(Node node, Path file, String folder, String name) {
-        machines.apply(node).feed(file, "put_data_file", folder, name);
+    public void put(Node node, Path file, String directory, String name) {
+        machines.apply(node).runWithInput(file, "put_data_file", directory, name);
     }
 
     @Override
-    public boolean replaceData(Node dead, String folder) {
-        requireDead(dead);
-        return machines.apply(dead).run("replace", folder).equals("replaced");
+    public boolean replaceData(Node node, String directory) {
+        requireDead(node);
+        return machines.apply(node).run("replace", directory).equals("replaced");
     }
 
     private void requireDead(Node node) {
@@ -96,9 +96,9 @@ final class SshProvisioning implements Provisioning {
     }
 
     @Override
-    public Optional<String> programRefusal(String program) {
+    public Optional<String> binaryUnsupportedReason(String program) {
         try {
-            send.accept(program);
+            upload.accept(program);
             return Optional.empty();
         } catch (EnvironmentException | FaultException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -1,7 +1,7 @@
 package io.schism.harness.environment.ssh;
 
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.local.cgroup.GroupSweeping;
+import io.schism.harness.environment.local.cgroup.CleanupScripts;
 import io.schism.harness.environment.machine.ProgramSession;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
@@ -27,13 +27,13 @@ final class SshSession extends ProgramSession {
     private static final String BECOME_ROOT = "exec 2>&1; connection=${1:-$SSH_CONNECTION}; [ \"$(id -u)\" = 0 ]"
             + " || exec sudo -n bash --norc --noprofile -s \"$SSH_CONNECTION\"\n";
 
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long EXIT_TIMEOUT_SECONDS = 5;
 
     private final Process process;
-    private volatile @Nullable OutputStream copy;
+    private volatile @Nullable OutputStream sink;
 
-    private SshSession(String host, Process process, Runnable onEnd) {
-        super(host, onEnd);
+    private SshSession(String host, Process process, Runnable onExit) {
+        super(host, onExit);
         this.process = process;
         DaemonThread.of("ssh " + host, this::read).start();
     }
@@ -41,54 +41,54 @@ final class SshSession extends ProgramSession {
     /**
      * Opens a session.
      *
-     * @param onEnd called when the session ends for any reason; must not block
+     * @param onExit called when the session ends for any reason; must not block
      * @throws EnvironmentException if the login fails; the message includes a hint
      */
-    static SshSession open(SshProgram ssh, String host, Runnable onEnd) {
+    static SshSession open(SshClient ssh, String host, Runnable onExit) {
         SshSession session;
         try {
-            session = new SshSession(host, ssh.start(host), onEnd);
+            session = new SshSession(host, ssh.start(host), onExit);
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot run ssh (" + e.getMessage() + "); install it (Debian: apt-get install openssh-client)", e);
         }
         session.send(BECOME_ROOT + BECOME_ROOT + script() + "\necho " + READY + "\n");
-        List<String> heard = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         try {
-            while (!heard.contains(READY)) {
-                heard.add(session.readLine("log in"));
+            while (!lines.contains(READY)) {
+                lines.add(session.readLine("log in"));
             }
             return session;
         } catch (FaultException e) {
             session.close();
-            throw new EnvironmentException(SshTrouble.explained(host, heard, e), e);
+            throw new EnvironmentException(SshErrors.explain(host, lines, e), e);
         }
     }
 
     private static String script() {
         try {
-            return GroupSweeping.functions() + GroupSweeping.text(SshSession.class, "machine.sh");
+            return CleanupScripts.functions() + CleanupScripts.text(SshSession.class, "machine.sh");
         } catch (IOException e) {
             throw new EnvironmentException("cannot read machine.sh: " + e.getMessage(), e);
         }
     }
 
     private void read() {
-        char[] some = new char[8192];
+        char[] buffer = new char[8192];
         try (Reader output = new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)) {
-            for (int count = output.read(some); count >= 0; count = output.read(some)) {
-                String text = new String(some, 0, count);
-                OutputStream file = copy;
+            for (int count = output.read(buffer); count >= 0; count = output.read(buffer)) {
+                String text = new String(buffer, 0, count);
+                OutputStream file = sink;
                 if (file == null) {
-                    printed(text);
+                    handleOutput(text);
                 } else {
                     file.write(text.getBytes(StandardCharsets.UTF_8));
                 }
             }
-        } catch (IOException gone) {
+        } catch (IOException ignored) {
             // The finally block wakes up any waiting reader.
         } finally {
-            ended();
+            handleExit();
         }
     }
 
@@ -97,7 +97,7 @@ final class SshSession extends ProgramSession {
         try {
             process.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().flush();
-        } catch (IOException gone) {
+        } catch (IOException ignored) {
             return; // the next readLine reports that the session has ended
         }
     }
@@ -107,19 +107,19 @@ final class SshSession extends ProgramSession {
      *
      * @throws FaultException if the command fails
      */
-    void feed(Path file, String command) {
+    void runWithInput(Path file, String command) {
         send("{ " + command + "\n} && echo " + READY + "\n");
-        List<String> heard = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         try {
             Files.copy(file, process.getOutputStream());
             process.getOutputStream().close();
-            while (!heard.contains(READY)) {
-                heard.add(readLine(command));
+            while (!lines.contains(READY)) {
+                lines.add(readLine(command));
             }
         } catch (IOException | FaultException e) {
             throw new FaultException(
-                    "cannot send " + file.getFileName() + " to " + where() + ": "
-                            + (heard.isEmpty() ? e.getMessage() : String.join(" ", heard)),
+                    "cannot send " + file.getFileName() + " to " + location() + ": "
+                            + (lines.isEmpty() ? e.getMessage() : String.join(" ", lines)),
                     e);
         } finally {
             close();
@@ -128,7 +128,7 @@ final class SshSession extends ProgramSession {
 
     /** Runs a final command and copies its output to the stream as it arrives. */
     void follow(String command, OutputStream file) {
-        copy = file;
+        sink = file;
         send(command + "\n");
     }
 
@@ -136,10 +136,10 @@ final class SshSession extends ProgramSession {
     public void close() {
         try {
             process.getOutputStream().close();
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroy();
             }
-        } catch (IOException gone) {
+        } catch (IOException ignored) {
             process.destroy();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

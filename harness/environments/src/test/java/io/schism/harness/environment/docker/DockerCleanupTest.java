@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class DockerCleanupTest {
     @Test
-    void removesAContainerBeforeTheOneWhoseNamespaceItJoined() {
+    void removesContainerBeforeOwnerOfItsNamespace() {
         Stream<String> oldestFirst = Stream.of("/schism-r-n1-side", "/schism-r-n1", "/schism-r-n1-clock");
 
         assertThat(oldestFirst.sorted(Comparator.comparingInt(DockerCleanup::removalRank)))

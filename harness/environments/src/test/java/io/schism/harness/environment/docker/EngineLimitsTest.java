@@ -18,7 +18,7 @@ class EngineLimitsTest {
                 "tcp://127.0.0.1:2375",
                 "tcp://localhost:2375"
             })
-    void anEngineOfThisMachineThatRunsAsRootCanDoEverything(String host) {
+    void reportsNoLimitsForLocalRootEngine(String host) {
         EngineLimits limits = EngineLimits.of(URI.create(host), List.of("name=seccomp,profile=default"), "cgroupfs");
 
         assertThat(limits.clients()).isEmpty();
@@ -27,43 +27,48 @@ class EngineLimitsTest {
     }
 
     @Test
-    void nodesOfAnotherMachineCannotBeReachedAndSeeNoDiskOfThisOne() {
+    void rejectsClientsAndMountsForRemoteEngine() {
         EngineLimits limits = EngineLimits.of(URI.create("tcp://192.0.2.7:2376"), List.of(), "systemd");
 
         assertThat(limits.clients())
-                .hasValueSatisfying(why -> assertThat(why)
+                .hasValueSatisfying(reason -> assertThat(reason)
                         .contains("tcp://192.0.2.7:2376")
                         .contains("loopback")
                         .contains("run Schism there"));
-        assertThat(limits.mounts()).hasValueSatisfying(why -> assertThat(why).contains("another machine"));
+        assertThat(limits.mounts())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("another machine"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp://192.0.2.7:2376", "ssh://operator@localhost"})
-    void refusesAnEngineElsewhereByItsAddressWithoutConnecting(String address) {
-        assertThat(EngineLimits.ofHost(address))
-                .hasValueSatisfying(why -> assertThat(why).contains(address).contains("run Schism there"));
+    void rejectsRemoteAddressWithoutConnecting(String address) {
+        assertThat(EngineLimits.checkAddress(address))
+                .hasValueSatisfying(
+                        reason -> assertThat(reason).contains(address).contains("run Schism there"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"unix:///var/run/docker.sock", "tcp://127.0.0.1:2375"})
-    void connectsToAnEngineOfThisMachine(String address) {
-        assertThat(EngineLimits.ofHost(address)).isEmpty();
+    void acceptsLocalAddress(String address) {
+        assertThat(EngineLimits.checkAddress(address)).isEmpty();
     }
 
     @Test
-    void refusesAMalformedAddress() {
-        assertThat(EngineLimits.ofHost("tcp://a b"))
-                .hasValueSatisfying(why -> assertThat(why).contains("tcp://a b").contains("unix:///PATH"));
+    void rejectsMalformedAddress() {
+        assertThat(EngineLimits.checkAddress("tcp://a b"))
+                .hasValueSatisfying(
+                        reason -> assertThat(reason).contains("tcp://a b").contains("unix:///PATH"));
     }
 
     @Test
-    void aRootlessEngineWithoutControlGroupsCanNeitherMountNorFreeze() {
+    void rejectsMountsAndFreezingForRootlessEngineWithoutCgroups() {
         EngineLimits limits = EngineLimits.of(
                 URI.create("unix:///run/user/1000/docker.sock"), List.of("name=seccomp", "name=rootless"), "none");
 
         assertThat(limits.clients()).isEmpty();
-        assertThat(limits.mounts()).hasValueSatisfying(why -> assertThat(why).contains("name=rootless"));
-        assertThat(limits.control()).hasValueSatisfying(why -> assertThat(why).contains("cgroup v2"));
+        assertThat(limits.mounts())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("name=rootless"));
+        assertThat(limits.control())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("cgroup v2"));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.harness.Await;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.io.IOException;
@@ -82,22 +82,22 @@ final class EtcdClusterTest {
         Assumptions.assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "requires /proc/net/tcp");
         awaitLeader();
         Set<Integer> peerPorts =
-                environment.sites().stream().map(site -> site.peerPort()).collect(Collectors.toSet());
-        long own = ProcessHandle.current().pid();
+                environment.nodeConfigs().stream().map(site -> site.peerPort()).collect(Collectors.toSet());
+        long ownPid = ProcessHandle.current().pid();
 
         // Every connection to a peer port must originate from this process, which runs the proxy.
         Set<Long> diallers = Sockets.diallersOf(peerPorts);
 
-        assertThat(diallers).containsExactly(own);
+        assertThat(diallers).containsExactly(ownPid);
     }
 
     @Test
-    void electsAnotherLeaderWhileTheLeaderIsCutOffAndRecoversAfterTheHeal() {
+    void electsNewLeaderWhileLeaderIsIsolatedAndRecoversAfterHeal() {
         Node leader = awaitLeader();
         assertThat(etcd.put(environment, leader, "before", "1", Duration.ofSeconds(20)))
                 .isTrue();
 
-        Imposed cut = environment.network().impose(new LinkImpairment.Drop(), bothWays(leader));
+        ActiveLinkImpairment partition = environment.network().impair(new LinkImpairment.Drop(), bothWays(leader));
         Await.until(
                 "another leader",
                 () -> etcd.leader(environment, SECOND)
@@ -108,26 +108,26 @@ final class EtcdClusterTest {
                 .isTrue();
         assertThat(etcd.put(environment, leader, "lost", "3", Duration.ofMillis(500)))
                 .isFalse();
-        assertThat(cut.affected()).isPositive();
-        assertThat(cut.unit()).isEqualTo("bytes");
+        assertThat(partition.affected()).isPositive();
+        assertThat(partition.unit()).isEqualTo("bytes");
 
-        cut.close();
+        partition.close();
         awaitHealthy();
         Await.until("the old leader catches up", () -> etcd.reads(environment, leader, "during", "2", SECOND));
     }
 
     @Test
-    void cutsOneDirectionAndLetsTheOtherPass() {
+    void dropsOneDirectionOnly() {
         Node leader = awaitLeader();
         Node follower = others(leader).get(0);
         Link link = new Link(leader, follower);
 
-        try (Imposed cut = environment.network().impose(new LinkImpairment.Drop(), List.of(link));
+        try (ActiveLinkImpairment partition = environment.network().impair(new LinkImpairment.Drop(), List.of(link));
                 // A zero delay is harmless and counts the bytes that pass.
-                Imposed tap = environment
+                ActiveLinkImpairment tap = environment
                         .network()
-                        .impose(new LinkImpairment.Delay(Duration.ZERO, Duration.ZERO, 0), List.of(link.reversed()))) {
-            Await.until("bytes held towards the follower", () -> cut.affected() > 0);
+                        .impair(new LinkImpairment.Delay(Duration.ZERO, Duration.ZERO, 0), List.of(link.reversed()))) {
+            Await.until("bytes held towards the follower", () -> partition.affected() > 0);
             Await.until("bytes passing towards the leader", () -> tap.affected() > 0);
             // Without heartbeats the follower starts an election; either winner is fine.
             Await.until(
@@ -140,12 +140,13 @@ final class EtcdClusterTest {
     }
 
     @Test
-    void cutsAPairAndLeavesTheThirdNodeInTouchWithBoth() {
+    void partitionsPairWhileThirdNodeReachesBoth() {
         Node leader = awaitLeader();
         Node follower = others(leader).get(0);
         Link link = new Link(follower, leader);
 
-        try (Imposed pair = environment.network().impose(new LinkImpairment.Drop(), List.of(link, link.reversed()))) {
+        try (ActiveLinkImpairment pair =
+                environment.network().impair(new LinkImpairment.Drop(), List.of(link, link.reversed()))) {
             Await.until("bytes held", () -> pair.affected() > 0);
             Await.until(
                     "a working leader",

@@ -1,9 +1,9 @@
 package io.schism.harness.environment.local;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.Launcher;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
@@ -36,18 +36,18 @@ final class EtcdFixture implements Launcher {
     }
 
     @Override
-    public Launch launch(Site site, List<Site> all) {
+    public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         String cluster = all.stream()
-                .map(each -> each.node() + "=http://" + each.announcedPeerAddress())
+                .map(each -> each.node() + "=http://" + each.advertisedPeerAddress())
                 .collect(Collectors.joining(","));
         String client = "http://127.0.0.1:" + site.clientPort();
-        return new Launch(
+        return new LaunchSpec(
                 List.of(
                         "etcd",
                         "--name=" + site.node(),
                         "--data-dir=" + site.dataDirectory(),
                         "--listen-peer-urls=http://127.0.0.1:" + site.peerPort(),
-                        "--initial-advertise-peer-urls=http://" + site.announcedPeerAddress(),
+                        "--initial-advertise-peer-urls=http://" + site.advertisedPeerAddress(),
                         "--listen-client-urls=" + client,
                         "--advertise-client-urls=" + client,
                         "--initial-cluster=" + cluster,
@@ -63,11 +63,11 @@ final class EtcdFixture implements Launcher {
                         "http://127.0.0.1:" + site.forwardProxyPort().orElseThrow()));
     }
 
-    Optional<Node> leader(Environment environment, Duration deadline) {
+    Optional<Node> leader(Environment environment, Duration timeout) {
         Map<String, Node> members = new HashMap<>();
         Map<String, Integer> votes = new HashMap<>();
         for (Node node : environment.nodes()) {
-            Optional<String> status = post(environment, node, "maintenance/status", "{}", deadline);
+            Optional<String> status = post(environment, node, "maintenance/status", "{}", timeout);
             status.flatMap(text -> first(MEMBER, text)).ifPresent(id -> members.put(id, node));
             status.flatMap(text -> first(LEADER, text)).ifPresent(id -> votes.merge(id, 1, Integer::sum));
         }
@@ -78,22 +78,22 @@ final class EtcdFixture implements Launcher {
                 .findFirst();
     }
 
-    boolean healthy(Environment environment, Node node, Duration deadline) {
-        return get(environment, node, "health", deadline)
-                .filter(answer -> answer.contains("\"true\""))
+    boolean healthy(Environment environment, Node node, Duration timeout) {
+        return get(environment, node, "health", timeout)
+                .filter(response -> response.contains("\"true\""))
                 .isPresent();
     }
 
-    boolean put(Environment environment, Node node, String key, String value, Duration deadline) {
+    boolean put(Environment environment, Node node, String key, String value, Duration timeout) {
         String body = "{\"key\":\"" + base64(key) + "\",\"value\":\"" + base64(value) + "\"}";
-        return post(environment, node, "kv/put", body, deadline)
-                .filter(answer -> answer.contains("revision"))
+        return post(environment, node, "kv/put", body, timeout)
+                .filter(response -> response.contains("revision"))
                 .isPresent();
     }
 
-    boolean reads(Environment environment, Node node, String key, String value, Duration deadline) {
-        return post(environment, node, "kv/range", "{\"key\":\"" + base64(key) + "\"}", deadline)
-                .filter(answer -> answer.contains(base64(value)))
+    boolean reads(Environment environment, Node node, String key, String value, Duration timeout) {
+        return post(environment, node, "kv/range", "{\"key\":\"" + base64(key) + "\"}", timeout)
+                .filter(response -> response.contains(base64(value)))
                 .isPresent();
     }
 
@@ -106,20 +106,20 @@ final class EtcdFixture implements Launcher {
         return matcher.find() && !matcher.group(1).equals("0") ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    private Optional<String> post(Environment environment, Node node, String path, String body, Duration deadline) {
-        return send(request(environment, node, "v3/" + path, deadline)
+    private Optional<String> post(Environment environment, Node node, String path, String body, Duration timeout) {
+        return send(request(environment, node, "v3/" + path, timeout)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build());
     }
 
-    private Optional<String> get(Environment environment, Node node, String path, Duration deadline) {
-        return send(request(environment, node, path, deadline).GET().build());
+    private Optional<String> get(Environment environment, Node node, String path, Duration timeout) {
+        return send(request(environment, node, path, timeout).GET().build());
     }
 
-    private static HttpRequest.Builder request(Environment environment, Node node, String path, Duration deadline) {
+    private static HttpRequest.Builder request(Environment environment, Node node, String path, Duration timeout) {
         InetSocketAddress address = environment.clientAddress(node);
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + "/" + path))
-                .timeout(deadline);
+                .timeout(timeout);
     }
 
     private Optional<String> send(HttpRequest request) {

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.Await;
 import io.schism.harness.Leftovers;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.clock.VdsoProbe;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.Control;
-import io.schism.nemesis.target.CpuControl.Limited;
+import io.schism.nemesis.target.CpuControl.CpuLimit;
 import io.schism.nemesis.target.FreezeControl;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -45,8 +45,8 @@ final class LimitedNodesTest {
     private SharedProcesses holds;
 
     @BeforeEach
-    void needed() {
-        Needs.controlGroups();
+    void requireCgroups() {
+        Requires.controlGroups();
     }
 
     @AfterEach
@@ -57,7 +57,7 @@ final class LimitedNodesTest {
         assertThat(groups(run)).isEmpty();
     }
 
-    private void started(ScriptedSystem system) {
+    private void startCluster(ScriptedSystem system) {
         environment = LocalEnvironment.create(LocalLayout.of(2, run));
         environment.prepare(Set.of(Control.FREEZER));
         environment.start(system);
@@ -73,32 +73,32 @@ final class LimitedNodesTest {
     }
 
     @Test
-    void freezesANodeThatTakesNoStepThenAndGoesOnLater() {
-        started(BUSY);
+    void frozenNodeUsesNoCpuUntilThawed() {
+        startCluster(BUSY);
         freezer.freeze(N1);
         assertThat(freezer.frozen(N1)).isTrue();
         assertThat(freezer.frozen(N2)).isFalse();
         assertThat(processes.state(N1)).as("frozen is not stopped").isEqualTo(State.RUNNING);
 
-        Duration before = busy(N1);
-        Duration other = busy(N2);
-        Await.until("n2 uses CPU", () -> busy(N2).minus(other).toMillis() > 200);
-        assertThat(busy(N1)).isEqualTo(before);
+        Duration before = cpuTime(N1);
+        Duration other = cpuTime(N2);
+        Await.until("n2 uses CPU", () -> cpuTime(N2).minus(other).toMillis() > 200);
+        assertThat(cpuTime(N1)).isEqualTo(before);
 
         freezer.thaw(N1);
         assertThat(freezer.frozen(N1)).isFalse();
-        Await.until("n1 uses CPU again", () -> busy(N1).compareTo(before) > 0);
+        Await.until("n1 uses CPU again", () -> cpuTime(N1).compareTo(before) > 0);
     }
 
-    private Duration busy(Node node) {
+    private Duration cpuTime(Node node) {
         return ProcessHandle.of(processes.pid(node).orElseThrow())
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow();
     }
 
     @Test
-    void killsAndTerminatesTheFrozen() {
-        started(BUSY);
+    void killsAndTerminatesFrozenNodes() {
+        startCluster(BUSY);
         freezer.freeze(N1);
         freezer.freeze(N2);
 
@@ -113,8 +113,8 @@ final class LimitedNodesTest {
     }
 
     @Test
-    void killPauseAndFreezeKnowOfEachOther() {
-        started(BUSY);
+    void composesKillPauseAndFreeze() {
+        startCluster(BUSY);
         Hold paused = holds.pause(N1);
         Hold frozen = holds.freeze(N1);
         assertThat(holds.frozen(N1)).isTrue();
@@ -135,13 +135,13 @@ final class LimitedNodesTest {
     }
 
     @Test
-    void theKernelKillsANodeForWantOfMemoryAndNotTheHarness() {
+    void oomKillsOnlyTargetNode() {
         // The node's memory use grows steadily, so every limit is soon exceeded. Otherwise the limit could settle at
         // the node's peak use, because the kernel takes seconds to reject a limit.
-        started(ScriptedSystem.shell("y=.; while [ ${#y} -lt 65536 ]; do y=$y$y; done;"
+        startCluster(ScriptedSystem.shell("y=.; while [ ${#y} -lt 65536 ]; do y=$y$y; done;"
                 + " x=; while :; do x=$x$y; [ ${#x} -lt 60000000 ] || x=; done"));
 
-        try (Squeezed squeezed = environment.memory().orElseThrow().squeeze(N1)) {
+        try (MemoryLimit squeezed = environment.memory().orElseThrow().limitBelowUsage(N1)) {
             Await.until("n1 is dead", () -> processes.state(N1) == State.DEAD);
             Await.until("the kernel counts an OOM kill", () -> squeezed.kills() == 1);
         }
@@ -149,16 +149,17 @@ final class LimitedNodesTest {
 
         processes.start(N1);
         long pid = processes.pid(N1).orElseThrow();
-        Duration before = busy(N1);
+        Duration before = cpuTime(N1);
         Await.until(
-                "the restarted node keeps running", () -> busy(N1).minus(before).toMillis() > 200);
+                "the restarted node keeps running",
+                () -> cpuTime(N1).minus(before).toMillis() > 200);
         assertThat(processes.pid(N1)).contains(pid);
     }
 
     @Test
-    void holdsBackByTheKernelsQuotaAlsoAfterARestart() {
-        started(BUSY);
-        try (Limited limited = environment.cpu().orElseThrow().limit(N1, 0.05)) {
+    void cpuQuotaSurvivesRestart() {
+        startCluster(BUSY);
+        try (CpuLimit limited = environment.cpu().orElseThrow().limit(N1, 0.05)) {
             Await.until("n1 is throttled", () -> limited.throttled() > 3);
             processes.kill(N1);
             processes.start(N1);
@@ -166,15 +167,15 @@ final class LimitedNodesTest {
             Await.until("n1 is throttled again", () -> limited.throttled() > earlier + 3);
             assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
         }
-        Duration free = busy(N1);
-        Await.until("n1 uses CPU again", () -> busy(N1).minus(free).toMillis() > 200);
+        Duration cpuTimeBefore = cpuTime(N1);
+        Await.until("n1 uses CPU again", () -> cpuTime(N1).minus(cpuTimeBefore).toMillis() > 200);
     }
 
     @Test
     void changesTheClockOfAFrozenNodeAndLeavesItFrozen() {
-        Optional<String> refusal = VdsoProbe.refusal();
+        Optional<String> refusal = VdsoProbe.unsupportedReason();
         Assumptions.assumeTrue(refusal.isEmpty(), () -> "needs clock faults: " + refusal.orElseThrow());
-        started(ScriptedSystem.shell("exec sleep 600"));
+        startCluster(ScriptedSystem.shell("exec sleep 600"));
         freezer.freeze(N1);
 
         environment.clocks().orElseThrow().skew(N1, new Skew(Duration.ofSeconds(30), 1), Skew.NONE);
@@ -184,8 +185,8 @@ final class LimitedNodesTest {
     }
 
     @Test
-    void removesTheFrozenAtTheEnd() throws IOException {
-        started(BUSY);
+    void closeKillsFrozenNodes() throws IOException {
+        startCluster(BUSY);
         long pid = processes.pid(N1).orElseThrow();
         freezer.freeze(N1);
         assertThat(groups(run)).isNotEmpty();

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.harness.Await;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.CpuControl;
-import io.schism.nemesis.target.CpuControl.Limited;
+import io.schism.nemesis.target.CpuControl.CpuLimit;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -44,7 +44,7 @@ final class LocalEnvironmentTest {
         }
     }
 
-    private ProcessControl started(ScriptedSystem system) {
+    private ProcessControl startCluster(ScriptedSystem system) {
         environment = LocalEnvironment.create(LocalLayout.of(2, run));
         environment.start(system);
         return environment.processes();
@@ -52,7 +52,7 @@ final class LocalEnvironmentTest {
 
     @Test
     void readsStatesBackThroughPauseResumeKillAndStart() {
-        ProcessControl processes = started(SLEEPER);
+        ProcessControl processes = startCluster(SLEEPER);
         long first = processes.pid(N1).orElseThrow();
         assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
 
@@ -71,7 +71,7 @@ final class LocalEnvironmentTest {
 
     @Test
     void killsAPausedProcessAndTerminatesAnother() {
-        ProcessControl processes = started(SLEEPER);
+        ProcessControl processes = startCluster(SLEEPER);
         processes.pause(N1);
         processes.pause(N2);
 
@@ -83,18 +83,18 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void throttlesAProcessWithoutCallingItPausedAndCanStillPauseIt() {
-        ProcessControl processes = started(ScriptedSystem.shell("echo $$; while :; do :; done"));
+    void throttledNodeIsReportedRunningAndCanBePaused() {
+        ProcessControl processes = startCluster(ScriptedSystem.shell("echo $$; while :; do :; done"));
         CpuControl cpu = environment.cpu().orElseThrow();
-        try (Limited wide = cpu.limit(N1, 0.5);
-                Limited tight = cpu.limit(N1, 0.1)) {
+        try (CpuLimit wide = cpu.limit(N1, 0.5);
+                CpuLimit tight = cpu.limit(N1, 0.1)) {
             Await.until("n1 is throttled", () -> tight.throttled() > 5);
-            Duration before = busy(processes);
+            Duration before = cpuTime(processes);
             long start = System.nanoTime();
-            long naps = tight.throttled();
-            Await.until("ten more throttled periods", () -> tight.throttled() > naps + 10);
+            long throttledBefore = tight.throttled();
+            Await.until("ten more throttled periods", () -> tight.throttled() > throttledBefore + 10);
             // The node runs for 5% of the time, plus scheduling delays on a busy machine.
-            assertThat(busy(processes).minus(before).toNanos()).isLessThan((System.nanoTime() - start) / 2);
+            assertThat(cpuTime(processes).minus(before).toNanos()).isLessThan((System.nanoTime() - start) / 2);
             assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
             processes.pause(N1);
             assertThat(processes.state(N1)).isEqualTo(State.PAUSED);
@@ -109,26 +109,28 @@ final class LocalEnvironmentTest {
             Await.until("the restarted node is throttled", () -> wide.throttled() > paused + 5);
         }
         assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
-        Duration free = busy(processes);
-        Await.until("n1 uses CPU again", () -> busy(processes).minus(free).toMillis() > 200);
+        Duration cpuTimeBefore = cpuTime(processes);
+        Await.until(
+                "n1 uses CPU again",
+                () -> cpuTime(processes).minus(cpuTimeBefore).toMillis() > 200);
     }
 
-    private static Duration busy(ProcessControl processes) {
+    private static Duration cpuTime(ProcessControl processes) {
         return ProcessHandle.of(processes.pid(N1).orElseThrow())
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow();
     }
 
     @Test
-    void sleepsLongerTheMoreProcessorsItCouldUse() {
-        assertThat(DutyCycles.asleep(0.05, 2)).isEqualTo(Duration.ofMillis(195));
-        assertThat(DutyCycles.asleep(0.05, 1)).isEqualTo(Duration.ofMillis(95));
-        assertThat(DutyCycles.asleep(4, 2)).isZero();
+    void stopTimeGrowsWithProcessorCount() {
+        assertThat(DutyCycles.stopTime(0.05, 2)).isEqualTo(Duration.ofMillis(195));
+        assertThat(DutyCycles.stopTime(0.05, 1)).isEqualTo(Duration.ofMillis(95));
+        assertThat(DutyCycles.stopTime(4, 2)).isZero();
     }
 
     @Test
-    void repeatedOrdersDoNothing() {
-        ProcessControl processes = started(SLEEPER);
+    void operationsAreIdempotent() {
+        ProcessControl processes = startCluster(SLEEPER);
         long pid = processes.pid(N1).orElseThrow();
 
         processes.start(N1);
@@ -145,8 +147,9 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void killsWithForceWhatIgnoresTermination() {
-        ProcessControl processes = started(ScriptedSystem.shell("trap '' TERM; echo ready; while :; do sleep 1; done"));
+    void killsNodeThatIgnoresSigterm() {
+        ProcessControl processes =
+                startCluster(ScriptedSystem.shell("trap '' TERM; echo ready; while :; do sleep 1; done"));
         Await.until("the trap is set", () -> environment.logTail(N1, 1).equals("ready"));
 
         processes.terminate(N1);
@@ -155,8 +158,8 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void isTerminatedOnlyWhenTheProgramOfAScriptHasEndedToo() {
-        ProcessControl processes = started(
+    void terminateWaitsForChildOfWrapperScript() {
+        ProcessControl processes = startCluster(
                 ScriptedSystem.shell("(trap 'sleep 1; exit' TERM; echo ready; while :; do sleep 0.1; done) & wait"));
         Await.until("the trap is set", () -> environment.logTail(N1, 1).equals("ready"));
         ProcessHandle program = ProcessHandle.of(processes.pid(N1).orElseThrow())
@@ -170,7 +173,7 @@ final class LocalEnvironmentTest {
 
     @Test
     void keepsOneLogOverAllRestarts() {
-        ProcessControl processes = started(SLEEPER);
+        ProcessControl processes = startCluster(SLEEPER);
         Await.until("first line", () -> environment.logTail(N2, 5).equals("I am n2"));
 
         processes.kill(N2);
@@ -181,12 +184,13 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void removesDataAndProcessesInWhateverState() throws IOException {
-        ProcessControl processes = started(SLEEPER);
+    void closeRemovesDataAndProcessesInAnyState() throws IOException {
+        ProcessControl processes = startCluster(SLEEPER);
         long paused = processes.pid(N1).orElseThrow();
         processes.pause(N1);
         processes.kill(N2);
-        Files.writeString(Path.of(environment.sites().get(0).dataDirectory()).resolve("file"), "x");
+        Files.writeString(
+                Path.of(environment.nodeConfigs().get(0).dataDirectory()).resolve("file"), "x");
 
         environment.close();
         environment.close();
@@ -198,14 +202,14 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void twentyRunsInARowLeaveNothing() throws IOException {
+    void leaksNoResourcesOverTwentyRuns() throws IOException {
         Assumptions.assumeTrue(Files.isDirectory(Path.of("/proc/self/fd")), "requires /proc to count file descriptors");
-        started(SLEEPER);
+        startCluster(SLEEPER);
         environment.close();
         long descriptors = entries(Path.of("/proc/self/fd"));
         long threads = entries(Path.of("/proc/self/task"));
         for (int i = 0; i < 20; i++) {
-            started(SLEEPER);
+            startCluster(SLEEPER);
             environment.close();
         }
         assertThat(ProcessHandle.current().children()).isEmpty();
@@ -229,11 +233,11 @@ final class LocalEnvironmentTest {
 
     @Test
     void refusesConnectionsToADeadNode() throws IOException {
-        ProcessControl processes = started(SLEEPER);
+        ProcessControl processes = startCluster(SLEEPER);
         processes.kill(N1);
 
         // On Linux the kernel refuses the connection. Elsewhere the proxy resets it after the connect.
-        if (Ports.ofThisMachine().holds()) {
+        if (Ports.ofThisMachine().reservesPorts()) {
             assertThatThrownBy(() -> new Socket(
                                     "127.0.0.1", environment.clientAddress(N1).getPort())
                             .close())
@@ -251,13 +255,13 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void saysInOneLineThatAPortIsTaken() throws IOException {
-        ProcessControl processes = started(SLEEPER);
+    void reportsPortInUseInOneLine() throws IOException {
+        ProcessControl processes = startCluster(SLEEPER);
         processes.kill(N1);
-        Site site = environment.sites().get(0);
-        try (ServerSocket thief = new ServerSocket()) {
-            thief.setReuseAddress(true);
-            thief.bind(Ports.loopback(site.clientPort()));
+        NodeConfig site = environment.nodeConfigs().get(0);
+        try (ServerSocket otherListener = new ServerSocket()) {
+            otherListener.setReuseAddress(true);
+            otherListener.bind(Ports.loopback(site.clientPort()));
 
             assertThatThrownBy(() -> processes.start(N1))
                     .isInstanceOf(FaultException.class)
@@ -269,18 +273,18 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void saysInOneLineThatAProgramIsMissing() {
-        assertThatThrownBy(() -> started(new ScriptedSystem(site -> List.of("no-such-program", "--x"))))
+    void reportsMissingProgramInOneLine() {
+        assertThatThrownBy(() -> startCluster(new ScriptedSystem(site -> List.of("no-such-program", "--x"))))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessage("program no-such-program of n1 is not on PATH; install it or give its full path");
         environment.close();
-        assertThatThrownBy(() -> started(new ScriptedSystem(site -> List.of("/nowhere/etcd"))))
+        assertThatThrownBy(() -> startCluster(new ScriptedSystem(site -> List.of("/nowhere/etcd"))))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("/nowhere/etcd of n1 is not an executable file");
     }
 
     @Test
-    void saysInOneLineThatADirectoryIsNotWritable() throws IOException {
+    void reportsUnwritableDirectoryInOneLine() throws IOException {
         Path file = Files.writeString(run.resolve("file"), "x");
         assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, file)))
                 .isInstanceOf(EnvironmentException.class)
@@ -289,7 +293,7 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void refusesOldData() throws IOException {
+    void rejectsNonEmptyDataDirectory() throws IOException {
         Files.createDirectories(run.resolve("data/n1"));
         Files.writeString(run.resolve("data/n1/file"), "x");
         assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, run)))

@@ -11,28 +11,29 @@ import org.junit.jupiter.api.Test;
 
 final class PortsTest {
     @Test
-    void givesDifferentPortsThatAListenerCanTake() throws IOException {
-        for (boolean hold : new boolean[] {Ports.ofThisMachine().holds(), false}) {
+    void allocatesDistinctBindablePorts() throws IOException {
+        for (boolean hold : new boolean[] {Ports.ofThisMachine().reservesPorts(), false}) {
             try (Ports ports = new Ports(hold)) {
-                Set<Integer> given = new HashSet<>();
+                Set<Integer> allocated = new HashSet<>();
                 for (int i = 0; i < 20; i++) {
-                    given.add(ports.next());
+                    allocated.add(ports.next());
                 }
-                assertThat(given).hasSize(20).allMatch(Ports::free);
-                assertThat(given).allMatch(port -> port < 32_768);
-                int port = given.iterator().next();
+                assertThat(allocated).hasSize(20).allMatch(Ports::isFree);
+                assertThat(allocated).allMatch(port -> port < 32_768);
+                int port = allocated.iterator().next();
                 try (ServerSocket listener = new ServerSocket()) {
                     listener.setReuseAddress(true);
                     listener.bind(Ports.loopback(port));
-                    assertThat(Ports.free(port)).isFalse();
+                    assertThat(Ports.isFree(port)).isFalse();
                 }
             }
         }
     }
 
     @Test
-    void keepsOtherRunsAwayFromAPortWhoseNodeIsDead() throws IOException {
-        Assumptions.assumeTrue(Ports.ofThisMachine().holds(), "only Linux can reserve a port without listening");
+    void reservesPortWhileNodeIsDown() throws IOException {
+        Assumptions.assumeTrue(
+                Ports.ofThisMachine().reservesPorts(), "only Linux can reserve a port without listening");
         try (Ports ports = Ports.ofThisMachine();
                 ServerSocket probe = new ServerSocket()) {
             int port = ports.next();

@@ -1,14 +1,14 @@
 package io.schism.harness.environment.local;
 
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.Launcher;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
 /** A system whose nodes run a command that the test supplies. */
-record ScriptedSystem(Function<Site, List<String>> command) implements Launcher {
+record ScriptedSystem(Function<NodeConfig, List<String>> command) implements Launcher {
     /** Returns a system whose nodes run a shell script, with the node name in {@code $0}. */
     static ScriptedSystem shell(String script) {
         return new ScriptedSystem(
@@ -16,7 +16,7 @@ record ScriptedSystem(Function<Site, List<String>> command) implements Launcher 
     }
 
     @Override
-    public Launch launch(Site site, List<Site> all) {
-        return new Launch(command.apply(site), Map.of("NODE", site.node().name()));
+    public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
+        return new LaunchSpec(command.apply(site), Map.of("NODE", site.node().name()));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ class NetemTest {
             """;
 
     private final List<String> commands = new ArrayList<>();
-    private String shown = BEFORE;
+    private String tcOutput = BEFORE;
 
     private static Netem netem(LinkImpairment impairment) {
         return PacketImpairment.of(impairment).netem().orElseThrow();
@@ -37,7 +37,7 @@ class NetemTest {
 
     private String shell(String command) {
         commands.add(command);
-        return command.contains("show") ? shown : "";
+        return command.contains("show") ? tcOutput : "";
     }
 
     private NetemBands bands() {
@@ -45,7 +45,7 @@ class NetemTest {
     }
 
     @Test
-    void putsANetemInFrontOfOneNode() {
+    void addsNetemForOnePeer() {
         bands().impose(DELAY, List.of("10.0.0.2"));
 
         assertThat(commands).containsExactly("""
@@ -57,27 +57,27 @@ class NetemTest {
     }
 
     @Test
-    void putsTheNextBehindItAndCountsEachByItself() {
+    void chainsNetemsAndCountsEachSeparately() {
         NetemBands bands = bands();
-        Imposed delay = bands.impose(DELAY, List.of("10.0.0.2"));
-        Imposed loss = bands.impose(netem(new LinkImpairment.Loss(0.2)), List.of("10.0.0.2"));
-        Imposed other = bands.impose(netem(new LinkImpairment.Rate(125_000)), List.of("10.0.0.15"));
+        ActiveLinkImpairment delay = bands.impose(DELAY, List.of("10.0.0.2"));
+        ActiveLinkImpairment loss = bands.impose(netem(new LinkImpairment.Loss(0.2)), List.of("10.0.0.2"));
+        ActiveLinkImpairment other = bands.impose(netem(new LinkImpairment.Rate(125_000)), List.of("10.0.0.15"));
 
         assertThat(commands.get(1)).contains("\nqdisc add dev eth0 parent 1:1 handle 2: netem limit 100000 loss 20%\n");
         assertThat(commands.get(2))
                 .contains("\nqdisc add dev eth0 parent 5c15:10 handle 3: netem limit 100 rate 125000bps\n")
                 .contains(" prio 16 u32 match ip dst 10.0.0.15/32 flowid 5c15:10\n");
-        shown = DURING;
+        tcOutput = DURING;
         assertThat(delay.affected()).isEqualTo(32);
         assertThat(loss.affected()).isEqualTo(7);
         assertThat(other.affected()).isZero();
     }
 
     @Test
-    void disablesOneInTheMiddleAndRemovesAllWithTheLast() {
+    void disablesInnerNetemAndDeletesChainWithLastOne() {
         NetemBands bands = bands();
-        Imposed delay = bands.impose(DELAY, List.of("10.0.0.2"));
-        Imposed loss = bands.impose(netem(new LinkImpairment.Loss(0.2)), List.of("10.0.0.2"));
+        ActiveLinkImpairment delay = bands.impose(DELAY, List.of("10.0.0.2"));
+        ActiveLinkImpairment loss = bands.impose(netem(new LinkImpairment.Loss(0.2)), List.of("10.0.0.2"));
         commands.clear();
 
         delay.close();
@@ -101,24 +101,24 @@ class NetemTest {
     }
 
     @Test
-    void saysWhenSomethingStaysAndTriesAgain() {
-        Imposed delay = bands().impose(DELAY, List.of("10.0.0.2"));
-        shown = DURING;
+    void failsAndAllowsRetryWhenQdiscRemains() {
+        ActiveLinkImpairment delay = bands().impose(DELAY, List.of("10.0.0.2"));
+        tcOutput = DURING;
 
         assertThatThrownBy(delay::close)
                 .isInstanceOf(FaultException.class)
                 .hasMessageStartingWith("could not remove netem impairment: qdisc ");
         assertThat(delay.affected()).isEqualTo(32);
 
-        shown = BEFORE;
+        tcOutput = BEFORE;
         delay.close();
         assertThat(delay.affected()).isZero();
     }
 
     @Test
-    void sendsAShareOfThePacketsThroughALaneOfTheirOwn() {
+    void redirectsFractionOfPacketsThroughIfbDevice() {
         NetemLanes lanes = new NetemLanes(this::shell);
-        Imposed doubled = lanes.impose(netem(new LinkImpairment.Duplicate(0.5)), List.of("10.0.0.2"));
+        ActiveLinkImpairment duplication = lanes.impose(netem(new LinkImpairment.Duplicate(0.5)), List.of("10.0.0.2"));
         lanes.impose(netem(new LinkImpairment.Corrupt(1)), List.of("10.0.0.3"));
 
         assertThat(commands.get(0)).isEqualTo("""
@@ -133,10 +133,10 @@ class NetemTest {
                 .contains("netem limit 100000 corrupt 100%")
                 .contains(",37 1 0 4294967295,")
                 .doesNotContain("clsact");
-        shown = DURING;
-        assertThat(doubled.affected()).isEqualTo(15);
+        tcOutput = DURING;
+        assertThat(duplication.affected()).isEqualTo(15);
         commands.clear();
-        doubled.close();
+        duplication.close();
         assertThat(commands.get(0))
                 .contains("filter del dev eth0 egress protocol ip prio 1")
                 .doesNotContain("clsact");
@@ -144,7 +144,7 @@ class NetemTest {
     }
 
     @Test
-    void leavesNothingWhenItCannotBegin() {
+    void rollsBackWhenSetupFails() {
         NetemBands bands = new NetemBands(
                 command -> {
                     if (command.startsWith("tc -batch")) {

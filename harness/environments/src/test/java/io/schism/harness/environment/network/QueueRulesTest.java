@@ -2,7 +2,7 @@ package io.schism.harness.environment.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.environment.network.Machines.End;
+import io.schism.harness.environment.network.Machines.LinkEnd;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the commands as text, because not every kernel can run both backends. */
 class QueueRulesTest {
-    private static final List<End> ENDS =
-            List.of(new End(false, Node.CLIENTS, "10.0.0.2"), new End(true, Node.CLIENTS, "10.0.0.1"));
+    private static final List<LinkEnd> ENDS =
+            List.of(new LinkEnd(false, Node.CLIENTS, "10.0.0.2"), new LinkEnd(true, Node.CLIENTS, "10.0.0.1"));
 
     @Test
-    void queuesWithTheNewerFilter() {
+    void buildsNftablesCommands() {
         assertThat(QueueRules.NFT.add("q7", ENDS)).isEqualTo("""
                         nft -f - <<'EOF'
                         add table inet schism
@@ -35,7 +35,7 @@ class QueueRulesTest {
     }
 
     @Test
-    void queuesWithTheOlderFilter() {
+    void buildsIptablesCommands() {
         assertThat(QueueRules.IPTABLES.add("q7", ENDS)).isEqualTo("""
                         iptables-legacy-restore -w -n <<'EOF'
                         *filter
@@ -61,17 +61,17 @@ class QueueRulesTest {
     }
 
     @Test
-    void tellsTheShaperWhatToDo() {
-        assertThat(order(7, new LinkImpairment.Delay(Duration.ofMillis(50), Duration.ofMillis(10), 0.25), ENDS))
+    void buildsShaperCommands() {
+        assertThat(shaperCommand(7, new LinkImpairment.Delay(Duration.ofMillis(50), Duration.ofMillis(10), 0.25), ENDS))
                 .isEqualTo("impose 7 7 delay 50000000 10000000 0.25 : from 10.0.0.2 to 10.0.0.1");
-        assertThat(order(8, new LinkImpairment.Reorder(0.2, Duration.ofMillis(10)), ENDS.subList(0, 1)))
+        assertThat(shaperCommand(8, new LinkImpairment.Reorder(0.2, Duration.ofMillis(10)), ENDS.subList(0, 1)))
                 .isEqualTo("impose 8 8 reorder 0.2 10000000 : from 10.0.0.2");
-        assertThat(order(9, new LinkImpairment.Duplicate(0.2), ENDS)).startsWith("impose 9 9 duplicate 0.2 :");
-        assertThat(order(9, new LinkImpairment.Corrupt(0.05), ENDS)).startsWith("impose 9 9 corrupt 0.05 :");
+        assertThat(shaperCommand(9, new LinkImpairment.Duplicate(0.2), ENDS)).startsWith("impose 9 9 duplicate 0.2 :");
+        assertThat(shaperCommand(9, new LinkImpairment.Corrupt(0.05), ENDS)).startsWith("impose 9 9 corrupt 0.05 :");
     }
 
-    private static String order(int number, LinkImpairment impairment, List<End> ends) {
-        return ShaperLinks.order(
+    private static String shaperCommand(int number, LinkImpairment impairment, List<LinkEnd> ends) {
+        return ShaperLinks.command(
                 number, PacketImpairment.of(impairment).shaper().orElseThrow(), ends);
     }
 }

@@ -19,24 +19,25 @@ import java.util.concurrent.TimeUnit;
  * stand in for sidecars. Commands are sent over the serial port, one at a time, with a one-minute timeout.
  */
 final class VirtualMachine implements Machines.Shells, AutoCloseable {
-    private static final String END = "schism-end-of-output-";
+    private static final String END_MARKER = "schism-end-of-output-";
 
     private final Process qemu;
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> outputLines = new LinkedBlockingQueue<>();
     private final OutputStream commands;
-    private int number;
+    private int sequence;
 
     /** Boots the VM. {@code without} names a kernel module to remove, or is empty. */
-    VirtualMachine(Path folder, String without) throws IOException {
+    VirtualMachine(Path directory, String excludedModule) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-m", "512"));
         command.addAll(
                 List.of("-display", "none", "-monitor", "none", "-no-reboot", "-nodefaults", "-serial", "stdio"));
-        command.addAll(List.of("-kernel", folder.resolve("vmlinuz").toString()));
-        command.addAll(List.of("-initrd", folder.resolve("initramfs").toString()));
+        command.addAll(List.of("-kernel", directory.resolve("vmlinuz").toString()));
+        command.addAll(List.of("-initrd", directory.resolve("initramfs").toString()));
         command.addAll(List.of(
                 "-append",
-                "console=ttyS0 quiet panic=-1 rdinit=/init" + (without.isEmpty() ? "" : " schism.without=" + without)));
+                "console=ttyS0 quiet panic=-1 rdinit=/init"
+                        + (excludedModule.isEmpty() ? "" : " schism.without=" + excludedModule)));
         qemu = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -44,7 +45,7 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
         reader.setDaemon(true);
         reader.start();
         commands = qemu.getOutputStream();
-        while (!next("to boot").startsWith("schism-vm: ready")) {
+        while (!nextLine("to boot").startsWith("schism-vm: ready")) {
             // Skip the boot messages.
         }
     }
@@ -53,18 +54,18 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(qemu.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                answers.add(line);
+                outputLines.add(line);
             }
-        } catch (IOException ended) {
+        } catch (IOException e) {
             return; // the waiting caller reports a timeout
         }
     }
 
-    private String next(String what) {
+    private String nextLine(String description) {
         try {
-            String line = answers.poll(60, TimeUnit.SECONDS);
+            String line = outputLines.poll(60, TimeUnit.SECONDS);
             if (line == null) {
-                throw new FaultException("timed out after 60 s waiting for the VM " + what);
+                throw new FaultException("timed out after 60 s waiting for the VM " + description);
             }
             return line;
         } catch (InterruptedException e) {
@@ -75,20 +76,20 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
 
     @Override
     public synchronized String run(Node node, String command) {
-        String end = END + ++number + " ";
-        StringBuilder answer = new StringBuilder();
+        String end = END_MARKER + ++sequence + " ";
+        StringBuilder output = new StringBuilder();
         try {
             commands.write(("{ ip netns exec " + node + " bash <<'SCHISM'\n" + command
                             + "\nSCHISM\n} 2>&1; STATUS=$?; echo; echo " + end + "$STATUS\n")
                     .getBytes(StandardCharsets.UTF_8));
             commands.flush();
             while (true) {
-                String line = next("to run: " + command + "; output so far: " + answer);
+                String line = nextLine("to run: " + command + "; output so far: " + output);
                 if (!line.startsWith(end)) {
-                    answer.append(line).append('\n');
+                    output.append(line).append('\n');
                     continue;
                 }
-                String text = answer.toString().strip();
+                String text = output.toString().strip();
                 if (!line.equals(end + "0")) {
                     throw new FaultException("on " + node + ": " + command + ": " + text);
                 }

@@ -17,7 +17,7 @@ class ProcessTableTest {
     /** Each row has the state of the main thread, the state of another thread, and the expected process state. */
     @ParameterizedTest
     @CsvSource({"S, R, S", "T, T, T", "T, S, S", "t, T, T", "t, t, T", "Z, Z, Z", "Z, S, S", "Z, D, D"})
-    void stoppedAndEndedIsOnlyAProcessAllOfWhoseThreadsAre(char first, char other, char expected) throws IOException {
+    void reportsStoppedOrZombieOnlyWhenAllThreadsAre(char first, char other, char expected) throws IOException {
         stat("12", first);
         stat("12/task/12", first);
         stat("12/task/13", other);
@@ -26,12 +26,12 @@ class ProcessTableTest {
     }
 
     @Test
-    void isGoneWhenItIsNotThere() {
+    void reportsGoneWhenProcessIsMissing() {
         assertThat(new ProcessTable.Proc(proc).state(13)).isEqualTo(ProcessTable.GONE);
     }
 
     private void stat(String task, char letter) throws IOException {
-        Path folder = Files.createDirectories(proc.resolve(task));
-        Files.writeString(folder.resolve("stat"), "12 (a (strange) name) " + letter + " 1 12 12");
+        Path directory = Files.createDirectories(proc.resolve(task));
+        Files.writeString(directory.resolve("stat"), "12 (a (strange) name) " + letter + " 1 12 12");
     }
 }

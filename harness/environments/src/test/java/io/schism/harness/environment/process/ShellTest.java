@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 final class ShellTest {
-    private static Shell shell(String means) {
-        return switch (means) {
+    private static Shell shell(String tool) {
+        return switch (tool) {
             case "setsid" -> Shell.withSetsid();
             case "perl" -> Shell.withPerl();
             default -> Shell.plain();
@@ -25,17 +25,17 @@ final class ShellTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"setsid", "perl", "sh"})
-    void startsAProcessThatTheTerminalDoesNotReach(String means) throws IOException {
-        Assumptions.assumeTrue(SearchPath.find(means).isPresent(), means + " is not on PATH");
+    void startsProcessInOwnGroupWhenSupported(String tool) throws IOException {
+        Assumptions.assumeTrue(SearchPath.find(tool).isPresent(), tool + " is not on PATH");
         Assumptions.assumeTrue(SearchPath.find("ps").isPresent(), "ps is not on PATH (Debian: apt install procps)");
-        Shell shell = shell(means);
+        Shell shell = shell(tool);
 
         Process process = shell.prepare("ps -o pgid= -p $$; exec sleep 600", List.of("name"))
                 .start();
         try {
             String group =
                     process.inputReader(StandardCharsets.US_ASCII).readLine().strip();
-            assertThat(group.equals(Long.toString(process.pid()))).isEqualTo(shell.groups());
+            assertThat(group.equals(Long.toString(process.pid()))).isEqualTo(shell.usesProcessGroups());
         } finally {
             process.destroyForcibly();
         }
@@ -43,9 +43,9 @@ final class ShellTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"setsid", "perl", "sh"})
-    void signalsTheWholeGroupOrAtLeastTheProcess(String means) throws IOException, InterruptedException {
-        Assumptions.assumeTrue(SearchPath.find(means).isPresent(), means + " is not on PATH");
-        Shell shell = shell(means);
+    void signalsTheWholeGroupOrAtLeastTheProcess(String tool) throws IOException, InterruptedException {
+        Assumptions.assumeTrue(SearchPath.find(tool).isPresent(), tool + " is not on PATH");
+        Shell shell = shell(tool);
         ProcessTable table = ProcessTable.ofThisMachine();
         Process process =
                 shell.prepare("sleep 600 & echo $!; wait", List.of("name")).start();
@@ -54,13 +54,13 @@ final class ShellTest {
 
         shell.signal("STOP", process.pid());
         Await.until("stopped", () -> table.state(process.pid()) == 'T');
-        if (shell.groups()) {
+        if (shell.usesProcessGroups()) {
             Await.until("the child is stopped", () -> table.state(child) == 'T');
         }
         shell.signal("KILL", process.pid());
 
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        if (shell.groups()) {
+        if (shell.usesProcessGroups()) {
             Await.until("no child left", () -> "XZ".indexOf(table.state(child)) >= 0);
             return;
         }
@@ -68,7 +68,7 @@ final class ShellTest {
     }
 
     @Test
-    void bothProcessTablesSayTheSame() throws IOException {
+    void procAndPsTablesAgree() throws IOException {
         Assumptions.assumeTrue(SearchPath.find("ps").isPresent(), "ps is not on PATH (Debian: apt install procps)");
         Process process = new ProcessBuilder("sleep", "600").start();
         try {

@@ -2,11 +2,11 @@ package io.schism.harness.environment.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.Needs;
-import io.schism.harness.environment.Finding;
+import io.schism.harness.Requires;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class LoginTest {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @TempDir
     Path logs;
@@ -46,15 +46,15 @@ final class LoginTest {
     private TestMachines machines;
 
     @BeforeEach
-    void make() throws IOException {
-        Needs.program("sshd", "openssh-server");
-        Needs.program("sudo", "sudo");
+    void createHosts() throws IOException {
+        Requires.program("sshd", "openssh-server");
+        Requires.program("sudo", "sudo");
         machines = new TestMachines(
-                folder, 3, "sshd", Map.of("PREPARE", USERS, "SSHD_OPTIONS", "-o MaxSessions=2 -o MaxStartups=20"));
+                directory, 3, "sshd", Map.of("PREPARE", USERS, "SSHD_OPTIONS", "-o MaxSessions=2 -o MaxStartups=20"));
     }
 
     @AfterEach
-    void remove() throws IOException {
+    void removeHosts() throws IOException {
         if (machines != null) {
             machines.close();
         }
@@ -62,46 +62,46 @@ final class LoginTest {
 
     /** The second host is reached through the first one. */
     @Test
-    void anOrdinaryUserCanDoItThroughAJumpHostAndWithFewSessions() throws IOException {
-        String address = Files.readString(folder.resolve("m2")).split(" ")[3];
+    void worksForNonRootUserThroughJumpHostWithLowMaxSessions() throws IOException {
+        String address = Files.readString(directory.resolve("m2")).split(" ")[3];
         Files.writeString(
-                folder.resolve("config"),
+                directory.resolve("config"),
                 "Host behind\n  HostName " + address + "\n  ProxyJump m1\n",
                 StandardOpenOption.APPEND);
         List<String> hosts = List.of("ada@m1", "ada@behind");
         try (SshEnvironment environment =
-                SshEnvironment.create(new SshProgram(machines.ssh()), DoomedHarness.sleepers(hosts, logs))) {
-            environment.start((site, all) -> DoomedHarness.sleep());
+                SshEnvironment.create(new SshClient(machines.ssh()), KillableHarnessMain.sleeperOptions(hosts, logs))) {
+            environment.start((site, all) -> KillableHarnessMain.sleep());
             List<Link> link = List.of(new Link("n1", "n2"));
-            try (Imposed cut = environment.network().impose(new LinkImpairment.Drop(), link)) {
-                assertThat(environment.network().probe(link).orElseThrow().answered())
+            try (ActiveLinkImpairment partition = environment.network().impair(new LinkImpairment.Drop(), link)) {
+                assertThat(environment.network().probe(link).orElseThrow().succeeded())
                         .isZero();
-                assertThat(cut.affected()).isPositive();
+                assertThat(partition.affected()).isPositive();
             }
             environment.processes().kill(new Node("n2"));
             assertThat(environment.processes().state(new Node("n2"))).isEqualTo(State.DEAD);
-            assertThat(environment.lost()).isEmpty();
+            assertThat(environment.lossReason()).isEmpty();
         }
     }
 
     @Test
-    void saysHowToMendALoginThatFails() throws IOException {
-        Path known = folder.resolve("known-hosts");
-        List<String> keys = Files.readAllLines(known);
-        String second = keys.get(1).split(" ")[0];
-        String other = Files.readString(folder.resolve("key.pub")).split(" ")[1];
+    void givesHintWhenLoginFails() throws IOException {
+        Path knownHosts = directory.resolve("known-hosts");
+        List<String> keys = Files.readAllLines(knownHosts);
+        String secondAddress = keys.get(1).split(" ")[0];
+        String wrongKey = Files.readString(directory.resolve("key.pub")).split(" ")[1];
         // Replace the known host key of m2 with a different one, and omit that of m3.
-        Files.write(known, List.of(keys.get(0), second + " ssh-ed25519 " + other));
+        Files.write(knownHosts, List.of(keys.get(0), secondAddress + " ssh-ed25519 " + wrongKey));
 
-        List<Finding> findings =
-                SshHosts.findings(new SshProgram(machines.ssh()), List.of("m1", "bob@m1", "eve@m1", "m2", "m3"));
+        List<DoctorCheck> checks =
+                SshHosts.check(new SshClient(machines.ssh()), List.of("m1", "bob@m1", "eve@m1", "m2", "m3"));
 
-        assertThat(findings).extracting(Finding::works).containsExactly(true, false, false, false, false);
-        assertThat(findings.get(1).words()).startsWith("sudo requires a password; allow");
-        assertThat(findings.get(2).words()).startsWith("public key authentication failed");
-        assertThat(findings.get(3).words())
+        assertThat(checks).extracting(DoctorCheck::passed).containsExactly(true, false, false, false, false);
+        assertThat(checks.get(1).message()).startsWith("sudo requires a password; allow");
+        assertThat(checks.get(2).message()).startsWith("public key authentication failed");
+        assertThat(checks.get(3).message())
                 .startsWith("the host key has changed")
                 .endsWith("ssh-keygen -R m2");
-        assertThat(findings.get(4).words()).startsWith("the host key is unknown; log in once manually");
+        assertThat(checks.get(4).message()).startsWith("the host key is unknown; log in once manually");
     }
 }

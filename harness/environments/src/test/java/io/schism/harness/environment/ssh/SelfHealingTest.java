@@ -25,47 +25,47 @@ import org.junit.jupiter.api.io.TempDir;
 final class SelfHealingTest {
     private static final List<String> MACHINES = List.of("m1", "m2");
     /** Longer than the reaper's heartbeat timeout. */
-    private static final long SILENCE_NANOS = 12_000_000_000L;
+    private static final long OBSERVATION_NANOS = 12_000_000_000L;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestMachines machines;
     private Process harness;
-    private final Map<String, String> before = new HashMap<>();
-    private List<Long> nodes;
+    private final Map<String, String> initialState = new HashMap<>();
+    private List<Long> nodePids;
 
     @BeforeEach
-    void breakThem() throws IOException, InterruptedException {
-        machines = new TestMachines(Files.createDirectory(folder.resolve("machines")), 2);
+    void startHarnessAndInjectFaults() throws IOException, InterruptedException {
+        machines = new TestMachines(Files.createDirectory(directory.resolve("machines")), 2);
         for (String machine : MACHINES) {
             machines.run(
                     machine,
                     "nft 'add table inet others; add chain inet others input { type filter hook input priority 0; };"
                             + " add rule inet others input tcp dport 27380 accept'");
-            before.put(machine, machines.traces(machine));
+            initialState.put(machine, machines.snapshot(machine));
         }
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Drun=" + DoomedHarness.RUN,
+                "-Drun=" + KillableHarnessMain.RUN,
                 "-cp",
                 System.getProperty("java.class.path"),
-                DoomedHarness.class.getName(),
-                folder.toString());
+                KillableHarnessMain.class.getName(),
+                directory.toString());
         builder.environment().putAll(machines.variables());
         harness = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        nodes = Arrays.stream(
+        nodePids = Arrays.stream(
                         new BufferedReader(new InputStreamReader(harness.getInputStream(), StandardCharsets.UTF_8))
                                 .readLine()
                                 .split(" "))
                 .map(Long::valueOf)
                 .toList();
-        assertThat(reached()).as("m2 is reachable despite the partition").isFalse();
-        assertThat(nodes).allMatch(SelfHealingTest::alive);
+        assertThat(isReachable()).as("m2 is reachable despite the partition").isFalse();
+        assertThat(nodePids).allMatch(SelfHealingTest::alive);
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (harness != null) {
             harness.destroyForcibly();
         }
@@ -75,43 +75,46 @@ final class SelfHealingTest {
     }
 
     @Test
-    void aMachineIsWholeAgainWhenTheHarnessWasKilledAndNotBefore() throws IOException, InterruptedException {
-        long begun = System.nanoTime();
-        while (System.nanoTime() - begun < SILENCE_NANOS) {
-            assertThat(reached()).isFalse();
+    void cleansUpHostsOnlyAfterHarnessIsKilled() throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < OBSERVATION_NANOS) {
+            assertThat(isReachable()).isFalse();
             Thread.sleep(200);
         }
-        assertThat(nodes).allMatch(SelfHealingTest::alive);
+        assertThat(nodePids).allMatch(SelfHealingTest::alive);
 
         signal("KILL", harness.pid());
 
-        Await.until("the nodes are dead", () -> nodes.stream().noneMatch(SelfHealingTest::alive));
+        Await.until("the nodes are dead", () -> nodePids.stream().noneMatch(SelfHealingTest::alive));
         for (String machine : MACHINES) {
-            Await.until("the host is back in its initial state", () -> whole(machine));
+            Await.until("the host is back in its initial state", () -> isClean(machine));
         }
-        assertThat(reached()).isTrue();
+        assertThat(isReachable()).isTrue();
     }
 
     /** A stopped harness simulates a pulled network cable: its connections stay open, but it sends nothing. */
     @Test
-    void theKernelForgetsTheRulesWhereTheGuardIsDeadToo() throws IOException, InterruptedException {
+    void expiresRulesWhenReaperIsDeadToo() throws IOException, InterruptedException {
         signal("STOP", harness.pid());
         machines.run("m1", "read -r pid rest </var/lib/schism/run/guard; kill -KILL $pid");
 
-        Await.until("the reaper on m2 has cleaned up", () -> whole("m2") && !alive(nodes.get(1)));
-        Await.until("packets pass again", this::reached);
-        assertThat(alive(nodes.get(0))).as("the node survives without a reaper").isTrue();
+        Await.until("the reaper on m2 has cleaned up", () -> isClean("m2") && !alive(nodePids.get(1)));
+        Await.until("packets pass again", this::isReachable);
+        assertThat(alive(nodePids.get(0)))
+                .as("the node survives without a reaper")
+                .isTrue();
         harness.destroyForcibly().waitFor();
 
-        SshProgram ssh = new SshProgram(machines.ssh());
+        SshClient ssh = new SshClient(machines.ssh());
         assertThat(SshHosts.clean(ssh, MACHINES))
-                .containsExactly("m1: removed the leftovers of run " + DoomedHarness.RUN, "m2: nothing to clean up");
-        assertThat(alive(nodes.get(0))).isFalse();
-        assertThat(whole("m1")).isTrue();
+                .containsExactly(
+                        "m1: removed the leftovers of run " + KillableHarnessMain.RUN, "m2: nothing to clean up");
+        assertThat(alive(nodePids.get(0))).isFalse();
+        assertThat(isClean("m1")).isTrue();
     }
 
     /** Returns whether m1 can reach m2 on one of the run's ports. */
-    private boolean reached() {
+    private boolean isReachable() {
         try {
             String address = machines.run("m2", "set -- $(ip -4 -o address show eth0); echo ${4%/*}");
             return machines.run("m1", "timeout 0.5 bash -c ': >/dev/tcp/" + address + "/" + SshMachine.PROBE_PORT + "'")
@@ -124,9 +127,9 @@ final class SelfHealingTest {
         }
     }
 
-    private boolean whole(String machine) {
+    private boolean isClean(String machine) {
         try {
-            return machines.traces(machine).equals(before.get(machine));
+            return machines.snapshot(machine).equals(initialState.get(machine));
         } catch (IOException e) {
             throw new AssertionError(e);
         } catch (InterruptedException e) {

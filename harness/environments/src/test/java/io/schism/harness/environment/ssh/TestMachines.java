@@ -3,7 +3,7 @@ package io.schism.harness.environment.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,42 +19,42 @@ import java.util.Map;
  * removed when this process exits.
  */
 public final class TestMachines implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final Process script;
 
     /**
      * Creates the hosts, or skips the test if that is not possible here.
      *
-     * @param folder an empty directory for keys and host addresses
+     * @param directory an empty directory for keys and host addresses
      * @param kind {@code sshd} for real logins, or {@code entered} to enter the namespaces directly
      * @param variables environment variables for {@code machines.sh}
      */
-    public TestMachines(Path folder, int number, String kind, Map<String, String> variables) throws IOException {
-        Needs.program("ip", "iproute2");
-        Needs.program("nft", "nftables");
+    public TestMachines(Path directory, int count, String kind, Map<String, String> variables) throws IOException {
+        Requires.program("ip", "iproute2");
+        Requires.program("nft", "nftables");
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to create network namespaces");
-        this.folder = folder;
-        Path file = folder.resolve("machines.sh");
+        this.directory = directory;
+        Path file = directory.resolve("machines.sh");
         try (InputStream in = TestMachines.class.getResourceAsStream("machines.sh")) {
             Files.copy(in, file);
         }
         ProcessBuilder builder =
-                new ProcessBuilder("bash", file.toString(), folder.toString(), Integer.toString(number), kind);
+                new ProcessBuilder("bash", file.toString(), directory.toString(), Integer.toString(count), kind);
         builder.environment().putAll(variables);
-        script = builder.redirectError(folder.resolve("errors").toFile()).start();
-        String answer =
+        script = builder.redirectError(directory.resolve("errors").toFile()).start();
+        String response =
                 new BufferedReader(new InputStreamReader(script.getInputStream(), StandardCharsets.UTF_8)).readLine();
-        assertThat(answer).as(Files.readString(folder.resolve("errors"))).isEqualTo("ready");
+        assertThat(response).as(Files.readString(directory.resolve("errors"))).isEqualTo("ready");
     }
 
     /** Creates hosts without sshd, which is faster. */
-    public TestMachines(Path folder, int number) throws IOException {
-        this(folder, number, "entered", Map.of());
+    public TestMachines(Path directory, int count) throws IOException {
+        this(directory, count, "entered", Map.of());
     }
 
     /** Returns the path of the script that replaces {@code ssh}. */
     public String ssh() {
-        return folder.resolve("ssh").toString();
+        return directory.resolve("ssh").toString();
     }
 
     /** Returns the environment variables that let a harness in another process reach these hosts. */
@@ -64,7 +64,7 @@ public final class TestMachines implements AutoCloseable {
 
     /** Runs a command on a host, bypassing the harness, and returns its output. */
     public String run(String machine, String command) throws IOException, InterruptedException {
-        String namespaces = Files.readString(folder.resolve(machine)).split(" ")[0];
+        String namespaces = Files.readString(directory.resolve(machine)).split(" ")[0];
         Process process = new ProcessBuilder(List.of(
                         "nsenter",
                         "--target",
@@ -77,17 +77,17 @@ public final class TestMachines implements AutoCloseable {
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         process.waitFor();
-        return printed;
+        return output;
     }
 
     /** Returns a snapshot of all host state that a run can change. */
-    public String traces(String machine) throws IOException, InterruptedException {
+    public String snapshot(String machine) throws IOException, InterruptedException {
         return run(
                 machine,
                 "nft list ruleset; ls -A /var/lib/schism; ip -o link; tc qdisc;"
-                        + " find /sys/fs/cgroup -maxdepth 3 -name schism-" + DoomedHarness.RUN + "-n"
+                        + " find /sys/fs/cgroup -maxdepth 3 -name schism-" + KillableHarnessMain.RUN + "-n"
                         + machine.substring(1) + " 2>/dev/null");
     }
 

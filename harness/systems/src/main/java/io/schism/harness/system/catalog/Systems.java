@@ -3,7 +3,7 @@ package io.schism.harness.system.catalog;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.etcd.EtcdType;
 import io.schism.harness.system.maelstrom.MaelstromType;
-import io.schism.harness.system.raft.RaftType;
+import io.schism.harness.system.ratis.RatisType;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * {@link ServiceLoader}.
  */
 public final class Systems {
-    private static final List<SystemType> SHIPPED = List.of(
-            new RaftType(), // the default
+    private static final List<SystemType> BUILT_IN = List.of(
+            new RatisType(), // the default
             new EtcdType(),
             new MaelstromType());
 
@@ -26,8 +26,8 @@ public final class Systems {
     private Systems() {}
 
     /** Registers the user's own systems, replacing any registered earlier. */
-    public static void add(List<SystemType> own) {
-        added = List.copyOf(own);
+    public static void add(List<SystemType> customSystems) {
+        added = List.copyOf(customSystems);
     }
 
     /** Returns the systems registered with {@link #add}. */
@@ -49,14 +49,14 @@ public final class Systems {
     }
 
     /** Returns the built-in systems, starting with the default. */
-    public static List<SystemType> shipped() {
-        return SHIPPED;
+    public static List<SystemType> builtIn() {
+        return BUILT_IN;
     }
 
     /** Returns all systems, starting with the built-in ones. */
     public static List<SystemType> all() {
         return Stream.of(
-                        SHIPPED.stream(),
+                        BUILT_IN.stream(),
                         added.stream(),
                         ServiceLoader.load(SystemType.class).stream().map(ServiceLoader.Provider::get))
                 .flatMap(systems -> systems)

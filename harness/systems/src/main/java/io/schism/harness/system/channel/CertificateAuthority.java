@@ -49,7 +49,7 @@ import org.bouncycastle.util.io.pem.PemWriter;
  * <p>Certificates are valid from ten years ago until ten years from now, so that clock faults do not invalidate them.
  */
 public final class CertificateAuthority {
-    private static final Duration VALID = Duration.ofDays(3650);
+    private static final Duration VALIDITY = Duration.ofDays(3650);
     private static final char[] NO_PASSWORD = new char[0];
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
 
@@ -89,8 +89,9 @@ public final class CertificateAuthority {
      */
     public Identity issue(String commonName, List<String> hosts) {
         KeyPair pair = keys();
-        KeyPair own = new KeyPair(self.certificate().getPublicKey(), self.key());
-        return new Identity(sign(name, own, new X500Name("CN=" + commonName), pair, hosts, false), pair.getPrivate());
+        KeyPair caKeys = new KeyPair(self.certificate().getPublicKey(), self.key());
+        return new Identity(
+                sign(name, caKeys, new X500Name("CN=" + commonName), pair, hosts, false), pair.getPrivate());
     }
 
     /**
@@ -100,17 +101,17 @@ public final class CertificateAuthority {
      */
     public SSLContext context(Optional<Identity> client) {
         try {
-            KeyStore known = KeyStore.getInstance(KeyStore.getDefaultType());
-            known.load(null, null);
-            known.setCertificateEntry("authority", certificate());
+            KeyStore keyStore = KeyStore.getInstance(KeyStore.getDefaultType());
+            keyStore.load(null, null);
+            keyStore.setCertificateEntry("authority", certificate());
             if (client.isPresent()) {
                 Certificate[] chain = {client.get().certificate()};
-                known.setKeyEntry("client", client.get().key(), NO_PASSWORD, chain);
+                keyStore.setKeyEntry("client", client.get().key(), NO_PASSWORD, chain);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(known);
+            trust.init(keyStore);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(known, NO_PASSWORD);
+            keys.init(keyStore, NO_PASSWORD);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;
@@ -132,30 +133,30 @@ public final class CertificateAuthority {
 
     private static X509Certificate sign(
             X500Name issuer,
-            KeyPair issuing,
+            KeyPair issuerKeys,
             X500Name subject,
-            KeyPair subjects,
+            KeyPair subjectKeys,
             List<String> hosts,
             boolean authority) {
         Instant now = Instant.now();
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 issuer,
                 new BigInteger(120, new SecureRandom()),
-                Date.from(now.minus(VALID)),
-                Date.from(now.plus(VALID)),
+                Date.from(now.minus(VALIDITY)),
+                Date.from(now.plus(VALIDITY)),
                 subject,
-                subjects.getPublic());
+                subjectKeys.getPublic());
         try {
-            extend(builder, hosts, authority);
+            addExtensions(builder, hosts, authority);
             return new JcaX509CertificateConverter()
-                    .getCertificate(
-                            builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuing.getPrivate())));
+                    .getCertificate(builder.build(
+                            new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKeys.getPrivate())));
         } catch (IOException | OperatorCreationException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot create a certificate for " + subject, e);
         }
     }
 
-    private static void extend(X509v3CertificateBuilder builder, List<String> hosts, boolean authority)
+    private static void addExtensions(X509v3CertificateBuilder builder, List<String> hosts, boolean authority)
             throws CertIOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
         if (authority) {

@@ -54,36 +54,40 @@ public final class PinnedChannel implements OperatorClient.Connection {
 
     private final SharedConnection connection;
     private final ManagedChannel channel;
-    private final Duration deadline;
-    private final Function<Status, Kind> errors;
+    private final Duration timeout;
+    private final Function<Status, Kind> errorClassifier;
     /** Cancels the calls of this channel without affecting other channels on the same connection. */
     private final Context.CancellableContext calls = Context.ROOT.withCancellation();
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private PinnedChannel(SharedConnection connection, Duration deadline, Function<Status, Kind> errors) {
+    private PinnedChannel(SharedConnection connection, Duration timeout, Function<Status, Kind> errorClassifier) {
         this.connection = connection;
         this.channel = connection.channel();
-        this.deadline = deadline;
-        this.errors = errors;
+        this.timeout = timeout;
+        this.errorClassifier = errorClassifier;
     }
 
     /**
      * Opens a plaintext channel, which connects on the first call.
      *
      * @param address the node's address as seen from the harness
-     * @param deadline timeout of each call
-     * @param errors classifies the status of a call that may have reached the node; should use the status code, and the
+     * @param timeout timeout of each call
+     * @param errorClassifier classifies the status of a call that may have reached the node; should use the status code, and the
      *     text only to distinguish errors that share a code
      */
-    public static PinnedChannel open(InetSocketAddress address, Duration deadline, Function<Status, Kind> errors) {
-        return open(address, deadline, errors, Optional.empty());
+    public static PinnedChannel open(
+            InetSocketAddress address, Duration timeout, Function<Status, Kind> errorClassifier) {
+        return open(address, timeout, errorClassifier, Optional.empty());
     }
 
     /** Opens a channel like {@link #open(InetSocketAddress, Duration, Function)}, with TLS if a context is given. */
     public static PinnedChannel open(
-            InetSocketAddress address, Duration deadline, Function<Status, Kind> errors, Optional<SslContext> tls) {
-        return new PinnedChannel(SharedConnection.join(address, tls), deadline, errors);
+            InetSocketAddress address,
+            Duration timeout,
+            Function<Status, Kind> errorClassifier,
+            Optional<SslContext> tls) {
+        return new PinnedChannel(SharedConnection.acquire(address, tls), timeout, errorClassifier);
     }
 
     /** Classifies gRPC transport errors, for systems that report their own errors in the response body. */
@@ -107,60 +111,62 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     private <T> T attempt(Function<CallOptions, T> call) {
-        hasten();
-        Departure departure = new Departure();
-        Context before = calls.attach();
+        resetBackoff();
+        SendTracker tracker = new SendTracker();
+        Context previousContext = calls.attach();
         try {
-            return call.apply(options(departure));
+            return call.apply(options(tracker));
         } catch (StatusRuntimeException e) {
-            throw translated(e.getStatus(), departure, e);
+            throw toStoreException(e.getStatus(), tracker, e);
         } finally {
-            calls.detach(before);
+            calls.detach(previousContext);
         }
     }
 
     /**
      * Sends all requests concurrently, without retries, and waits for their responses.
      *
-     * @param failed returns a substitute response for a failed request, or throws
+     * @param onFailure returns a substitute response for a failed request, or throws
      */
-    public <Q, A> List<A> callAll(MethodDescriptor<Q, A> method, List<Q> requests, Function<StoreException, A> failed) {
-        hasten();
-        List<Departure> departures = new ArrayList<>();
+    public <Q, A> List<A> callAll(
+            MethodDescriptor<Q, A> method, List<Q> requests, Function<StoreException, A> onFailure) {
+        resetBackoff();
+        List<SendTracker> trackers = new ArrayList<>();
         List<Future<A>> results = new ArrayList<>();
         calls.run(() -> {
             for (Q request : requests) {
-                Departure departure = new Departure();
-                departures.add(departure);
-                results.add(ClientCalls.futureUnaryCall(channel.newCall(method, options(departure)), request));
+                SendTracker tracker = new SendTracker();
+                trackers.add(tracker);
+                results.add(ClientCalls.futureUnaryCall(channel.newCall(method, options(tracker)), request));
             }
         });
-        List<A> answers = new ArrayList<>();
+        List<A> responses = new ArrayList<>();
         for (int i = 0; i < results.size(); i++) {
             try {
-                answers.add(results.get(i).get());
+                responses.add(results.get(i).get());
             } catch (ExecutionException e) {
-                answers.add(failed.apply(translated(Status.fromThrowable(e), departures.get(i), e)));
+                responses.add(onFailure.apply(toStoreException(Status.fromThrowable(e), trackers.get(i), e)));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new StoreException(Kind.TIMEOUT, "interrupted during a call", e);
             }
         }
-        return answers;
+        return responses;
     }
 
-    private CallOptions options(Departure departure) {
+    private CallOptions options(SendTracker tracker) {
         return CallOptions.DEFAULT
-                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(departure);
+                .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .withStreamTracerFactory(tracker);
     }
 
-    private StoreException translated(Status status, Departure departure, Throwable cause) {
+    private StoreException toStoreException(Status status, SendTracker tracker, Throwable cause) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            connection.doubt();
+            connection.retire();
         }
-        Kind kind =
-                !departure.possible() ? Kind.NOT_SENT : calls.isCancelled() ? Kind.UNAVAILABLE : errors.apply(status);
+        Kind kind = !tracker.maybeSent()
+                ? Kind.NOT_SENT
+                : calls.isCancelled() ? Kind.UNAVAILABLE : errorClassifier.apply(status);
         return new StoreException(kind, describe(status), cause);
     }
 
@@ -181,27 +187,25 @@ public final class PinnedChannel implements OperatorClient.Connection {
             Map<String, String> headers,
             Consumer<A> onMessage,
             Consumer<StoreException> onEnd) {
-        hasten();
-        Departure departure = new Departure();
-        Metadata sent = new Metadata();
-        headers.forEach((name, value) -> sent.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
-        Context before = calls.attach();
+        resetBackoff();
+        SendTracker tracker = new SendTracker();
+        Metadata metadata = new Metadata();
+        headers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+        Context previousContext = calls.attach();
         try {
             ClientCall<Q, A> call = ClientInterceptors.intercept(
-                            channel, MetadataUtils.newAttachHeadersInterceptor(sent))
+                            channel, MetadataUtils.newAttachHeadersInterceptor(metadata))
                     .newCall(
                             method,
-                            CallOptions.DEFAULT
-                                    .withStreamTracerFactory(departure)
-                                    .withExecutor(Runnable::run));
+                            CallOptions.DEFAULT.withStreamTracerFactory(tracker).withExecutor(Runnable::run));
             return (ClientCallStreamObserver<Q>)
-                    ClientCalls.asyncBidiStreamingCall(call, observer(departure, onMessage, onEnd));
+                    ClientCalls.asyncBidiStreamingCall(call, observer(tracker, onMessage, onEnd));
         } finally {
-            calls.detach(before);
+            calls.detach(previousContext);
         }
     }
 
-    private <A> StreamObserver<A> observer(Departure departure, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
+    private <A> StreamObserver<A> observer(SendTracker tracker, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
         return new StreamObserver<A>() {
             @Override
             public void onNext(A message) {
@@ -210,7 +214,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
 
             @Override
             public void onError(Throwable failure) {
-                onEnd.accept(translated(Status.fromThrowable(failure), departure, failure));
+                onEnd.accept(toStoreException(Status.fromThrowable(failure), tracker, failure));
             }
 
             @Override
@@ -223,23 +227,23 @@ public final class PinnedChannel implements OperatorClient.Connection {
     /** Makes a server-streaming call, without retries, and returns all its messages. */
     public <Q, A> List<A> collect(MethodDescriptor<Q, A> method, Q request) {
         return attempt(options -> {
-            List<A> answers = new ArrayList<>();
+            List<A> responses = new ArrayList<>();
             ClientCalls.blockingServerStreamingCall(channel, method, options, request)
-                    .forEachRemaining(answers::add);
-            return answers;
+                    .forEachRemaining(responses::add);
+            return responses;
         });
     }
 
     /** Returns the timeout of each call. */
-    public Duration deadline() {
-        return deadline;
+    public Duration timeout() {
+        return timeout;
     }
 
     /**
      * Makes gRPC reconnect immediately. Its backoff grows to two minutes, during which a restarted node would appear to
      * be down. The current call still fails fast.
      */
-    private void hasten() {
+    private void resetBackoff() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }
@@ -256,7 +260,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             calls.cancel(null);
-            connection.leave();
+            connection.release();
         }
     }
 
@@ -265,20 +269,20 @@ public final class PinnedChannel implements OperatorClient.Connection {
      * before that, so a call without a stream was never sent. A call with a stream may have been sent, even if it
      * failed while its frames were still queued. Thread-safe.
      */
-    private static final class Departure extends ClientStreamTracer.Factory {
-        private volatile boolean possible;
+    private static final class SendTracker extends ClientStreamTracer.Factory {
+        private volatile boolean maybeSent;
 
         /** Returns false only if the request was certainly never sent. */
-        boolean possible() {
-            return possible;
+        boolean maybeSent() {
+            return maybeSent;
         }
 
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
             return new ClientStreamTracer() {
                 @Override
-                public void streamCreated(Attributes transport, Metadata sent) {
-                    possible = true;
+                public void streamCreated(Attributes transport, Metadata metadata) {
+                    maybeSent = true;
                 }
             };
         }

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 final class SharedConnection {
     /** The connection that new users receive for each peer. Guarded by itself. */
-    private static final Map<Peer, SharedConnection> NEWEST = new HashMap<>();
+    private static final Map<Peer, SharedConnection> CURRENT = new HashMap<>();
 
     private final Peer peer;
     private final ManagedChannel channel;
@@ -36,10 +36,10 @@ final class SharedConnection {
         this.channel = peer.channel();
     }
 
-    /** Acquires the connection to a node. The caller must release it with {@link #leave}. */
-    static SharedConnection join(InetSocketAddress address, Optional<SslContext> tls) {
-        synchronized (NEWEST) {
-            SharedConnection connection = NEWEST.computeIfAbsent(new Peer(address, tls), SharedConnection::new);
+    /** Acquires the connection to a node. The caller must release it with {@link #release}. */
+    static SharedConnection acquire(InetSocketAddress address, Optional<SslContext> tls) {
+        synchronized (CURRENT) {
+            SharedConnection connection = CURRENT.computeIfAbsent(new Peer(address, tls), SharedConnection::new);
             connection.users++;
             return connection;
         }
@@ -53,20 +53,20 @@ final class SharedConnection {
      * Stops handing this connection to new users, because a call timed out. After a partition heals, TCP retransmission
      * backoff can stall an existing connection for seconds.
      */
-    void doubt() {
-        synchronized (NEWEST) {
-            NEWEST.remove(peer, this);
+    void retire() {
+        synchronized (CURRENT) {
+            CURRENT.remove(peer, this);
         }
     }
 
     /** Releases the connection, and closes it if this was the last user. */
-    void leave() {
-        synchronized (NEWEST) {
+    void release() {
+        synchronized (CURRENT) {
             users--;
             if (users > 0) {
                 return;
             }
-            NEWEST.remove(peer, this);
+            CURRENT.remove(peer, this);
         }
         channel.shutdownNow();
     }

@@ -13,7 +13,7 @@ final class Bytes {
     }
 
     /** Returns the {@code range_end} for a prefix query: the first key after all keys with this prefix. */
-    static ByteString afterPrefix(String prefix) {
+    static ByteString prefixEnd(String prefix) {
         byte[] end = of(prefix).toByteArray();
         for (int i = end.length - 1; i >= 0; i--) {
             if (end[i] != (byte) 0xff) {

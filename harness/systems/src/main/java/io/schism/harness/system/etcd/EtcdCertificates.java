@@ -5,7 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.channel.CertificateAuthority;
 import io.schism.harness.system.channel.CertificateAuthority.Identity;
 import io.schism.nemesis.target.Node;
@@ -37,13 +37,13 @@ final class EtcdCertificates {
     /** Has no host names, because etcd would check them against the client's source address, which can be anything. */
     private final Identity client = authority.issue("client", List.of());
 
-    private final SslContext clients = context(authority.certificate(), client);
+    private final SslContext clientContext = context(authority.certificate(), client);
     private final Map<Node, List<Path>> files = new ConcurrentHashMap<>();
-    private volatile @Nullable Path folder;
+    private volatile @Nullable Path tlsDirectory;
 
     /** Returns the TLS context for the harness's gRPC channels. */
-    SslContext clients() {
-        return clients;
+    SslContext clientContext() {
+        return clientContext;
     }
 
     private static SslContext context(X509Certificate authority, Identity client) {
@@ -58,26 +58,26 @@ final class EtcdCertificates {
     }
 
     /** Returns the socket factory for the harness's HTTPS requests. */
-    SSLSocketFactory sockets() {
+    SSLSocketFactory socketFactory() {
         return authority.context(Optional.of(client)).getSocketFactory();
     }
 
     /** Writes the CA and client files. They also let the user inspect the cluster with {@code etcdctl}. */
     void writeTo(Path directory) {
-        Path made = directory.toAbsolutePath();
-        write(made.resolve("ca.pem"), authority.certificatePem());
-        write(made.resolve("client.pem"), client.certificatePem());
-        write(made.resolve("client-key.pem"), client.keyPem());
-        folder = made;
+        Path absolute = directory.toAbsolutePath();
+        write(absolute.resolve("ca.pem"), authority.certificatePem());
+        write(absolute.resolve("client.pem"), client.certificatePem());
+        write(absolute.resolve("client-key.pem"), client.keyPem());
+        tlsDirectory = absolute;
     }
 
     /** Returns the certificate and key files of a member, writing them on first use. */
-    List<Path> files(Site site) {
-        return files.computeIfAbsent(site.node(), node -> written(site));
+    List<Path> files(NodeConfig site) {
+        return files.computeIfAbsent(site.node(), node -> writeMemberFiles(site));
     }
 
     /** Returns the flags that configure a member with its certificates. */
-    List<String> flags(Site site) {
+    List<String> flags(NodeConfig site) {
         List<Path> all = files(site);
         List<String> flags = new ArrayList<>();
         flags.add("--trusted-ca-file=" + all.get(0));
@@ -91,19 +91,19 @@ final class EtcdCertificates {
         return flags;
     }
 
-    private List<Path> written(Site site) {
-        Path here = folder;
-        if (here == null) {
+    private List<Path> writeMemberFiles(NodeConfig site) {
+        Path directory = tlsDirectory;
+        if (directory == null) {
             throw new IllegalStateException("prepare() must be called before nodes are started");
         }
         // Peers connect from the advertised address, or from loopback when proxied. Clients always connect to loopback.
-        List<String> hosts = List.of(LOOPBACK, "localhost", site.announcedHost());
-        List<Path> all = new ArrayList<>(List.of(here.resolve("ca.pem")));
+        List<String> hosts = List.of(LOOPBACK, "localhost", site.advertisedHost());
+        List<Path> all = new ArrayList<>(List.of(directory.resolve("ca.pem")));
         for (String role : List.of("server", "peer")) {
             String name = site.node().name() + "-" + role;
             Identity identity = authority.issue(name, hosts);
-            all.add(write(here.resolve(name + ".pem"), identity.certificatePem()));
-            all.add(write(here.resolve(name + "-key.pem"), identity.keyPem()));
+            all.add(write(directory.resolve(name + ".pem"), identity.certificatePem()));
+            all.add(write(directory.resolve(name + "-key.pem"), identity.keyPem()));
         }
         return List.copyOf(all);
     }
@@ -124,9 +124,9 @@ final class EtcdCertificates {
         }
     }
 
-    private static FileAttribute<?>[] permissions(String owners) {
+    private static FileAttribute<?>[] permissions(String mode) {
         return FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(owners))}
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
                 : new FileAttribute<?>[0];
     }
 }

@@ -34,10 +34,10 @@ final class EtcdDowngrade {
     private static final int DOWNGRADE_INFO = 13;
 
     /** The cluster version lags an upgrade by a few seconds, and etcd rejects a downgrade until it has caught up. */
-    private static final Duration ACCEPTED = Duration.ofSeconds(12);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(12);
 
-    private static final Duration READY = Duration.ofSeconds(10);
-    private static final Duration BETWEEN = Duration.ofMillis(200);
+    private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private static final MethodDescriptor<Empty, Empty> DOWNGRADE = MethodDescriptor.<Empty, Empty>newBuilder()
             .setType(MethodType.UNARY)
@@ -60,24 +60,24 @@ final class EtcdDowngrade {
      */
     void enable(EtcdVersion target) {
         String minor = target.major() + "." + target.minor();
-        operator.agree("enable a downgrade to " + minor, ACCEPTED, channel -> {
-            if (!underWay(EtcdMembers.status(channel))) {
+        operator.callWithQuorum("enable a downgrade to " + minor, REQUEST_TIMEOUT, channel -> {
+            if (!isInProgress(EtcdMembers.status(channel))) {
                 call(channel, ENABLE, minor);
             }
             return true;
         });
-        Map<Node, String> storage = Polling.until(
-                seen -> seen.size() == operator.sites().size()
-                        && seen.values().stream().allMatch(version -> version.startsWith(minor + ".")),
-                this::storage,
-                BETWEEN,
-                READY);
-        if (storage.size() < operator.sites().size()
-                || !storage.values().stream().allMatch(version -> version.startsWith(minor + "."))) {
-            FaultException late = new FaultException("not all members are ready for a downgrade to " + minor
-                    + "; their storage versions are " + storage);
-            FaultException.undo(late, this::cancel);
-            throw late;
+        Map<Node, String> storageVersions = Polling.until(
+                versions -> versions.size() == operator.sites().size()
+                        && versions.values().stream().allMatch(version -> version.startsWith(minor + ".")),
+                this::storageVersions,
+                POLL_INTERVAL,
+                MIGRATION_TIMEOUT);
+        if (storageVersions.size() < operator.sites().size()
+                || !storageVersions.values().stream().allMatch(version -> version.startsWith(minor + "."))) {
+            FaultException failure = new FaultException("not all members are ready for a downgrade to " + minor
+                    + "; their storage versions are " + storageVersions);
+            FaultException.rollBack(failure, this::cancel);
+            throw failure;
         }
     }
 
@@ -86,7 +86,7 @@ final class EtcdDowngrade {
      * so its status is checked as well.
      */
     void cancel() {
-        operator.agree("cancel the downgrade", ACCEPTED, channel -> {
+        operator.callWithQuorum("cancel the downgrade", REQUEST_TIMEOUT, channel -> {
             try {
                 call(channel, CANCEL, "");
             } catch (StoreException e) {
@@ -94,15 +94,15 @@ final class EtcdDowngrade {
                     throw e;
                 }
             }
-            if (underWay(EtcdMembers.status(channel))) {
+            if (isInProgress(EtcdMembers.status(channel))) {
                 throw new StoreException(Kind.OTHER, "the downgrade is still in progress", null);
             }
             return true;
         });
     }
 
-    private Map<Node, String> storage() {
-        return new TreeMap<>(operator.each(channel -> text(EtcdMembers.status(channel), STORAGE_VERSION)));
+    private Map<Node, String> storageVersions() {
+        return new TreeMap<>(operator.queryAll(channel -> text(EtcdMembers.status(channel), STORAGE_VERSION)));
     }
 
     private static void call(PinnedChannel channel, int action, String version) {
@@ -118,7 +118,7 @@ final class EtcdDowngrade {
                 DOWNGRADE, Empty.newBuilder().setUnknownFields(fields).build());
     }
 
-    private static boolean underWay(StatusResponse status) {
+    private static boolean isInProgress(StatusResponse status) {
         return bytes(status, DOWNGRADE_INFO)
                 .filter(info -> {
                     try {

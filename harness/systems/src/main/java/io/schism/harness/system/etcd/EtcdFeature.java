@@ -43,18 +43,18 @@ enum EtcdFeature {
     static Map<EtcdFeature, Boolean> parse(String text) {
         Map<EtcdFeature, Boolean> gates = new LinkedHashMap<>();
         for (String part : text.isBlank() ? new String[0] : text.split(",")) {
-            String[] sides = part.strip().split("=", 2);
+            String[] keyAndValue = part.strip().split("=", 2);
             EtcdFeature feature = Arrays.stream(values())
-                    .filter(each -> each.gate.equals(sides[0]))
+                    .filter(each -> each.gate.equals(keyAndValue[0]))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("--set feature-gates has no gate '" + sides[0]
+                    .orElseThrow(() -> new IllegalArgumentException("--set feature-gates has no gate '" + keyAndValue[0]
                             + "'; choose one of "
                             + Arrays.stream(values()).map(each -> each.gate).collect(Collectors.joining(", "))));
-            if (sides.length < 2 || !sides[1].matches("true|false")) {
+            if (keyAndValue.length < 2 || !keyAndValue[1].matches("true|false")) {
                 throw new IllegalArgumentException("--set feature-gates has an invalid entry '" + part + "'; write "
                         + feature.gate + "=true or =false");
             }
-            gates.put(feature, Boolean.valueOf(sides[1]));
+            gates.put(feature, Boolean.valueOf(keyAndValue[1]));
         }
         return gates;
     }

@@ -1,6 +1,6 @@
 package io.schism.harness.system.etcd;
 
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.etcd.EtcdSettings.Tls;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class EtcdFlags {
      * Flags that need the {@code experimental-} prefix in 3.5. Version 3.6 accepts both spellings, and 3.7 only the
      * plain one.
      */
-    private static final Set<String> ONCE_EXPERIMENTAL = Set.of(
+    private static final Set<String> FORMERLY_EXPERIMENTAL = Set.of(
             "bootstrap-defrag-threshold-megabytes",
             "compact-hash-check-time",
             "compaction-batch-limit",
@@ -50,27 +50,33 @@ final class EtcdFlags {
     /**
      * Returns all flags of a member.
      *
-     * @param joined the {@code --initial-cluster} value if the member joins a running cluster
+     * @param existingCluster the {@code --initial-cluster} value if the member joins a running cluster
      */
-    static List<String> of(EtcdVersion version, Settings settings, Site site, List<Site> all, Optional<String> joined) {
+    static List<String> of(
+            EtcdVersion version,
+            Settings settings,
+            NodeConfig site,
+            List<NodeConfig> all,
+            Optional<String> existingCluster) {
         List<String> flags = new ArrayList<>();
         String scheme = scheme(settings);
         flags.add("--name=" + site.node().name());
         flags.add("--data-dir=" + site.dataDirectory());
         flags.add("--listen-peer-urls=" + scheme + site.listenHost() + ":" + site.peerPort());
         flags.add("--listen-client-urls=" + scheme + site.listenHost() + ":" + site.clientPort());
-        flags.add("--advertise-client-urls=" + scheme + site.announcedHost() + ":" + site.clientPort());
+        flags.add("--advertise-client-urls=" + scheme + site.advertisedHost() + ":" + site.clientPort());
         flags.add("--initial-advertise-peer-urls=" + peerUrl(settings, site));
-        flags.add("--initial-cluster=" + joined.orElseGet(() -> founders(settings, all)));
-        flags.add("--initial-cluster-state=" + (joined.isPresent() ? "existing" : "new"));
+        flags.add("--initial-cluster=" + existingCluster.orElseGet(() -> initialCluster(settings, all)));
+        flags.add("--initial-cluster-state=" + (existingCluster.isPresent() ? "existing" : "new"));
         flags.add("--initial-cluster-token=" + TOKEN);
         flags.add("--heartbeat-interval=" + settings.get(EtcdSettings.HEARTBEAT).toMillis());
         flags.add("--election-timeout="
                 + settings.get(EtcdSettings.ELECTION_TIMEOUT).toMillis());
         flags.add("--snapshot-count=" + settings.get(EtcdSettings.SNAPSHOT_THRESHOLD));
-        String kept = settings.text(EtcdSettings.CATCH_UP_ENTRIES);
-        if (!kept.equals(EtcdSettings.CATCH_UP_ENTRIES.usual()) && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
-            flags.add(spelled(version, "--snapshot-catchup-entries=" + kept));
+        String catchUpEntries = settings.text(EtcdSettings.CATCH_UP_ENTRIES);
+        if (!catchUpEntries.equals(EtcdSettings.CATCH_UP_ENTRIES.defaultValue())
+                && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
+            flags.add(translate(version, "--snapshot-catchup-entries=" + catchUpEntries));
         }
         flags.add("--pre-vote=" + preVote(version, settings));
         flags.add("--log-outputs=stderr");
@@ -84,24 +90,24 @@ final class EtcdFlags {
         EtcdFeature.parse(settings.get(EtcdSettings.FEATURE_GATES))
                 .forEach((feature, on) ->
                         feature.flag(version, String.valueOf(on)).ifPresent(flags::add));
-        String further = settings.get(EtcdSettings.FLAG);
-        if (!further.isEmpty()) {
-            Arrays.stream(further.split(" "))
-                    .map(flag -> spelled(version, flag))
+        String extraFlags = settings.get(EtcdSettings.FLAG);
+        if (!extraFlags.isEmpty()) {
+            Arrays.stream(extraFlags.split(" "))
+                    .map(flag -> translate(version, flag))
                     .forEach(flags::add);
         }
         return flags;
     }
 
     /** Translates a flag from any version's spelling to the spelling of the given version. */
-    static String spelled(EtcdVersion version, String flag) {
+    static String translate(EtcdVersion version, String flag) {
         Matcher matcher = FLAG.matcher(flag);
         if (!matcher.matches()) {
             return flag;
         }
         String name = matcher.group(1);
         String value = matcher.group(2);
-        if (ONCE_EXPERIMENTAL.contains(name)) {
+        if (FORMERLY_EXPERIMENTAL.contains(name)) {
             return (version.atLeast(3, 6) ? "--" : "--experimental-") + name + (value == null ? "" : "=" + value);
         }
         return EtcdFeature.ofFlag(name)
@@ -115,12 +121,12 @@ final class EtcdFlags {
     }
 
     /** Returns the peer URL that a member advertises. */
-    static String peerUrl(Settings settings, Site site) {
-        return scheme(settings) + site.announcedPeerAddress();
+    static String peerUrl(Settings settings, NodeConfig site) {
+        return scheme(settings) + site.advertisedPeerAddress();
     }
 
     /** Returns the {@code --initial-cluster} value of a new cluster: {@code n1=http://…,n2=http://…}. */
-    static String founders(Settings settings, List<Site> all) {
+    static String initialCluster(Settings settings, List<NodeConfig> all) {
         return all.stream()
                 .map(each -> each.node().name() + "=" + peerUrl(settings, each))
                 .collect(Collectors.joining(","));

@@ -1,6 +1,6 @@
 package io.schism.harness.system.etcd;
 
-import io.schism.workloads.client.PositionedStore.Extra;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -15,44 +15,44 @@ import java.util.Set;
  */
 enum EtcdIssue {
     /** A progress notification can overtake events that have not been delivered yet. */
-    PROGRESS("15220", "3.4.25 3.5.8", Extra.PROGRESS),
+    PROGRESS("15220", "3.4.25 3.5.8", Feature.PROGRESS),
     /** A leader that resumes after a pause revokes leases that were kept alive through the new leader. */
     LEASES("15247", "3.4.31 3.5.13"),
     /**
      * A watch that starts at the compaction revision misses a delete at that revision. The variant after a restart is
      * etcd #19179, which was fixed later.
      */
-    COMPACTION("18089", "3.4.36 3.5.18", Extra.COMPACTION),
+    COMPACTION("18089", "3.4.36 3.5.18", Feature.COMPACTION),
     /** A transaction that reads a compacted revision fails on one member but is applied by the others. */
-    OLD_READS("18667", "3.7.0", Extra.OLD_READS_IN_TRANSACTIONS),
+    OLD_READS("18667", "3.7.0", Feature.HISTORICAL_READS_IN_TRANSACTIONS),
     /** A watch on a future revision receives earlier events when its member catches up from a snapshot. */
-    FUTURE_WATCHES("20221", "3.4.38 3.5.22 3.6.2", Extra.FUTURE_FEEDS),
+    FUTURE_WATCHES("20221", "3.4.38 3.5.22 3.6.2", Feature.FUTURE_WATCHES),
     /** A {@code keys_only} range omits the leases of the keys. */
     LEASES_OF_KEYS("22209", 7, "");
 
     private final String number;
     /** The first affected 3.x minor version, or 0 if the bug was always present. */
-    private final int begins;
+    private final int firstAffectedMinor;
     /** The first fixed release of each minor version, separated by spaces; empty if there is no fix yet. */
     private final String fixes;
 
-    private final Optional<Extra> extra;
+    private final Optional<Feature> extra;
 
     EtcdIssue(String number, String fixes) {
         this(number, 0, fixes, Optional.empty());
     }
 
-    EtcdIssue(String number, int begins, String fixes) {
-        this(number, begins, fixes, Optional.empty());
+    EtcdIssue(String number, int firstAffectedMinor, String fixes) {
+        this(number, firstAffectedMinor, fixes, Optional.empty());
     }
 
-    EtcdIssue(String number, String fixes, Extra extra) {
+    EtcdIssue(String number, String fixes, Feature extra) {
         this(number, 0, fixes, Optional.of(extra));
     }
 
-    EtcdIssue(String number, int begins, String fixes, Optional<Extra> extra) {
+    EtcdIssue(String number, int firstAffectedMinor, String fixes, Optional<Feature> extra) {
         this.number = number;
-        this.begins = begins;
+        this.firstAffectedMinor = firstAffectedMinor;
         this.fixes = fixes;
         this.extra = extra;
     }
@@ -61,19 +61,21 @@ enum EtcdIssue {
      * Returns the issues that a run checks for: those that do not affect this version, plus those that the user
      * enabled.
      */
-    static Set<EtcdIssue> shown(EtcdVersion version, Set<EtcdIssue> named) {
-        Set<EtcdIssue> shown = EnumSet.noneOf(EtcdIssue.class);
+    static Set<EtcdIssue> checkedIssues(EtcdVersion version, Set<EtcdIssue> enabledByUser) {
+        Set<EtcdIssue> checkedIssues = EnumSet.noneOf(EtcdIssue.class);
         for (EtcdIssue issue : values()) {
-            if (named.contains(issue) || !version.atLeast(3, issue.begins) || issue.fixedIn(version)) {
-                shown.add(issue);
+            if (enabledByUser.contains(issue)
+                    || !version.atLeast(3, issue.firstAffectedMinor)
+                    || issue.fixedIn(version)) {
+                checkedIssues.add(issue);
             }
         }
-        return shown;
+        return checkedIssues;
     }
 
     private boolean fixedIn(EtcdVersion version) {
         List<EtcdVersion> all = Arrays.stream(fixes.split(" "))
-                .flatMap(fix -> EtcdVersion.named(fix).stream())
+                .flatMap(fix -> EtcdVersion.tryParse(fix).stream())
                 .toList();
         return all.stream()
                 .filter(fix -> fix.major() == version.major() && fix.minor() == version.minor())
@@ -84,7 +86,7 @@ enum EtcdIssue {
     }
 
     /** Returns the client feature that is enabled when this issue is checked for. */
-    Optional<Extra> extra() {
+    Optional<Feature> extra() {
         return extra;
     }
 

@@ -46,21 +46,21 @@ final class EtcdLeases implements Leases {
 
     @Override
     public Duration keepAlive(long lease) {
-        return Duration.ofSeconds(renew(lease).getTTL());
+        return Duration.ofSeconds(keepAliveOnce(lease).getTTL());
     }
 
     /**
      * Sends one keep-alive. etcd only offers a stream, so this opens one for a single request and response, with the
      * usual timeout.
      */
-    LeaseKeepAliveResponse renew(long lease) {
+    LeaseKeepAliveResponse keepAliveOnce(long lease) {
         CompletableFuture<LeaseKeepAliveResponse> future = new CompletableFuture<>();
         ClientCallStreamObserver<LeaseKeepAliveRequest> stream =
                 channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), future::complete, future::completeExceptionally);
         try {
             stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             LeaseKeepAliveResponse response =
-                    answerOf(future, channel.deadline().toNanos());
+                    awaitResponse(future, channel.timeout().toNanos());
             if (response.getTTL() <= 0) {
                 throw new StoreException(
                         Kind.NOT_FOUND, "lease " + Long.toHexString(lease) + " has expired or was revoked", null);
@@ -71,12 +71,12 @@ final class EtcdLeases implements Leases {
         }
     }
 
-    private static <T> T answerOf(CompletableFuture<T> future, long nanos) {
+    private static <T> T awaitResponse(CompletableFuture<T> future, long nanos) {
         try {
             return future.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof StoreException known
-                    ? known
+            throw e.getCause() instanceof StoreException failure
+                    ? failure
                     : new StoreException(Kind.OTHER, String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
             throw new StoreException(Kind.TIMEOUT, "keep-alive timed out", e);
@@ -107,17 +107,18 @@ final class EtcdLeases implements Leases {
     }
 
     @Override
-    public Stand revokeAll(List<Long> leases) {
+    public Header revokeAll(List<Long> leases) {
         List<LeaseRevokeRequest> requests = leases.stream()
                 .map(lease -> LeaseRevokeRequest.newBuilder().setID(lease).build())
                 .toList();
-        return stand(channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::goneAlready).stream()
-                .filter(LeaseRevokeResponse::hasHeader)
-                .map(LeaseRevokeResponse::getHeader)
-                .toList());
+        return summarize(
+                channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::ignoreNotFound).stream()
+                        .filter(LeaseRevokeResponse::hasHeader)
+                        .map(LeaseRevokeResponse::getHeader)
+                        .toList());
     }
 
-    private static LeaseRevokeResponse goneAlready(StoreException failure) {
+    private static LeaseRevokeResponse ignoreNotFound(StoreException failure) {
         if (failure.kind() == Kind.NOT_FOUND) {
             return LeaseRevokeResponse.getDefaultInstance();
         }
@@ -127,53 +128,54 @@ final class EtcdLeases implements Leases {
 
     /** Spreads the keep-alives over several streams, because etcd processes each stream sequentially. */
     @Override
-    public Renewal keepAliveAll(List<Long> leases) {
-        int each = (leases.size() + STREAMS - 1) / STREAMS;
-        List<Renewals> streams = new ArrayList<>();
+    public KeepAliveResult keepAliveAll(List<Long> leases) {
+        int batchSize = (leases.size() + STREAMS - 1) / STREAMS;
+        List<KeepAliveBatch> streams = new ArrayList<>();
         try {
-            for (int from = 0; from < leases.size(); from += each) {
-                streams.add(new Renewals(channel, leases.subList(from, Math.min(leases.size(), from + each))));
+            for (int from = 0; from < leases.size(); from += batchSize) {
+                streams.add(
+                        new KeepAliveBatch(channel, leases.subList(from, Math.min(leases.size(), from + batchSize))));
             }
-            long end = System.nanoTime() + channel.deadline().toNanos();
-            List<LeaseKeepAliveResponse> answers = new ArrayList<>();
-            for (Renewals stream : streams) {
-                answers.addAll(stream.await(end - System.nanoTime()));
+            long end = System.nanoTime() + channel.timeout().toNanos();
+            List<LeaseKeepAliveResponse> responses = new ArrayList<>();
+            for (KeepAliveBatch stream : streams) {
+                responses.addAll(stream.await(end - System.nanoTime()));
             }
-            return new Renewal(
-                    answers.stream()
-                            .filter(answer -> answer.getTTL() <= 0)
+            return new KeepAliveResult(
+                    responses.stream()
+                            .filter(response -> response.getTTL() <= 0)
                             .map(LeaseKeepAliveResponse::getID)
                             .collect(Collectors.toSet()),
-                    stand(answers.stream()
+                    summarize(responses.stream()
                             .map(LeaseKeepAliveResponse::getHeader)
                             .toList()));
         } finally {
-            streams.forEach(Renewals::close);
+            streams.forEach(KeepAliveBatch::close);
         }
     }
 
     /** Returns the common term and the highest revision of the headers. The term is 0 if they differ. */
-    private static Stand stand(List<ResponseHeader> headers) {
+    private static Header summarize(List<ResponseHeader> headers) {
         LongSummaryStatistics terms =
                 headers.stream().mapToLong(ResponseHeader::getRaftTerm).summaryStatistics();
         long revision =
                 headers.stream().mapToLong(ResponseHeader::getRevision).max().orElse(0);
-        return new Stand(!headers.isEmpty() && terms.getMin() == terms.getMax() ? terms.getMax() : 0, revision);
+        return new Header(!headers.isEmpty() && terms.getMin() == terms.getMax() ? terms.getMax() : 0, revision);
     }
 
     /** Sends keep-alives for a batch of leases on one stream. */
-    private static final class Renewals implements AutoCloseable {
-        private final List<LeaseKeepAliveResponse> answers = Collections.synchronizedList(new ArrayList<>());
+    private static final class KeepAliveBatch implements AutoCloseable {
+        private final List<LeaseKeepAliveResponse> responses = Collections.synchronizedList(new ArrayList<>());
         private final CompletableFuture<List<LeaseKeepAliveResponse>> all = new CompletableFuture<>();
         private final ClientCallStreamObserver<LeaseKeepAliveRequest> stream;
 
-        Renewals(PinnedChannel channel, List<Long> leases) {
+        KeepAliveBatch(PinnedChannel channel, List<Long> leases) {
             stream = channel.stream(
                     LeaseGrpc.getLeaseKeepAliveMethod(),
-                    answer -> {
-                        answers.add(answer);
-                        if (answers.size() == leases.size()) {
-                            all.complete(answers);
+                    response -> {
+                        responses.add(response);
+                        if (responses.size() == leases.size()) {
+                            all.complete(responses);
                         }
                     },
                     all::completeExceptionally);
@@ -183,7 +185,7 @@ final class EtcdLeases implements Leases {
         }
 
         List<LeaseKeepAliveResponse> await(long nanos) {
-            return answerOf(all, nanos);
+            return awaitResponse(all, nanos);
         }
 
         @Override

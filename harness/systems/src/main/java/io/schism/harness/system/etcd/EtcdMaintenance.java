@@ -29,13 +29,13 @@ final class EtcdMaintenance implements AdminControl {
     }
 
     @Override
-    public Optional<String> refusal(Action action) {
+    public Optional<String> unsupportedReason(Action action) {
         return Optional.empty();
     }
 
     @Override
     public String perform(Action action, Node node) {
-        return operator.ask(node, action.word(), channel -> switch (action) {
+        return operator.call(node, action.id(), channel -> switch (action) {
             case COMPACT -> compact(channel);
             case DEFRAGMENT -> defragment(channel);
             case SNAPSHOT -> snapshot(channel);
@@ -99,7 +99,7 @@ final class EtcdMaintenance implements AdminControl {
     /** Sends MoveLeader to the current leader, the only member that accepts it. */
     @Override
     public void transferLeadership(Node to) {
-        Map<Node, StatusResponse> statuses = operator.each(EtcdMembers::status);
+        Map<Node, StatusResponse> statuses = operator.queryAll(EtcdMembers::status);
         StatusResponse target = statuses.get(to);
         if (target == null) {
             throw new FaultException("cannot transfer leadership to " + to + ": it does not respond");
@@ -113,7 +113,7 @@ final class EtcdMaintenance implements AdminControl {
         if (leader.equals(to)) {
             throw new FaultException(to + " is already the leader");
         }
-        var unused = operator.ask(
+        var unused = operator.call(
                 leader,
                 "transfer leadership to " + to,
                 channel -> channel.call(

@@ -9,7 +9,7 @@ import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.NodePoll;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.channel.PinnedChannel;
@@ -31,14 +31,17 @@ final class EtcdMembers {
     }
 
     /** Returns whether the member serves a linearizable read. */
-    static boolean reads(PinnedChannel channel) {
+    static boolean servesLinearizableReads(PinnedChannel channel) {
         return revision(channel) > 0;
     }
 
     /** Returns whether the member is a learner that serves serializable reads. Learners reject linearizable reads. */
-    static boolean learns(PinnedChannel channel) {
-        RangeRequest own = PROBE.toBuilder().setSerializable(true).build();
-        return channel.call(KVGrpc.getRangeMethod(), own).getHeader().getRevision() > 0
+    static boolean servesAsLearner(PinnedChannel channel) {
+        RangeRequest serializableRead = PROBE.toBuilder().setSerializable(true).build();
+        return channel.call(KVGrpc.getRangeMethod(), serializableRead)
+                                .getHeader()
+                                .getRevision()
+                        > 0
                 && status(channel).getIsLearner();
     }
 
@@ -54,10 +57,10 @@ final class EtcdMembers {
     }
 
     /** Finds a member by its peer URL, because a member that was added but never started has no name yet. */
-    static Optional<Member> at(Site site, List<Member> members) {
+    static Optional<Member> findByPeerUrl(NodeConfig site, List<Member> members) {
         return members.stream()
                 .filter(member -> member.getPeerURLsList().stream()
-                        .anyMatch(url -> url.endsWith("://" + site.announcedPeerAddress())))
+                        .anyMatch(url -> url.endsWith("://" + site.advertisedPeerAddress())))
                 .findFirst();
     }
 
@@ -65,20 +68,21 @@ final class EtcdMembers {
      * Finds a node that has just served a linearizable read, and therefore reaches a quorum and knows the current
      * members.
      */
-    static final class Reader implements OperatorClient.QuorumFinder<PinnedChannel> {
+    static final class ReadQuorumFinder implements OperatorClient.QuorumFinder<PinnedChannel> {
         @Override
         public Optional<Node> find(OperatorClient<PinnedChannel> operator, Node avoided) {
-            Map<Node, Boolean> able = NodePoll.ask(
+            Map<Node, Boolean> candidates = NodePoll.query(
                     operator.environment().nodes(),
-                    node -> operator.answer(node, EtcdMembers::reads).filter(yes -> yes));
-            return able.keySet().stream()
+                    node -> operator.query(node, EtcdMembers::servesLinearizableReads)
+                            .filter(yes -> yes));
+            return candidates.keySet().stream()
                     .filter(node -> !node.equals(avoided))
                     .findFirst()
-                    .or(() -> able.keySet().stream().findFirst());
+                    .or(() -> candidates.keySet().stream().findFirst());
         }
 
         @Override
-        public String nobody() {
+        public String noQuorumMessage() {
             return "no node can reach a quorum";
         }
     }

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberPromoteRequest;
 import io.etcd.jetcd.api.MemberRemoveRequest;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.MemberData;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.channel.PinnedChannel;
@@ -25,19 +25,19 @@ import java.util.stream.Collectors;
  * after a member was disconnected, so each change is retried for longer than that.
  */
 final class EtcdMembership implements MembershipControl {
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
     /** Timeout for promotion, which etcd allows once the learner has 90% of the leader's log. */
-    private static final Duration CATCH_UP = Duration.ofSeconds(15);
+    private static final Duration PROMOTE_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration LOOK = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final OperatorClient<PinnedChannel> operator;
     private final EtcdRoster roster;
-    private final Function<Site, String> peerUrl;
+    private final Function<NodeConfig, String> peerUrl;
     private final MemberData data;
 
     /** Creates the control; {@code peerUrl} returns the peer URL that a node advertises. */
-    EtcdMembership(OperatorClient<PinnedChannel> operator, EtcdRoster roster, Function<Site, String> peerUrl) {
+    EtcdMembership(OperatorClient<PinnedChannel> operator, EtcdRoster roster, Function<NodeConfig, String> peerUrl) {
         this.operator = operator;
         this.roster = roster;
         this.peerUrl = peerUrl;
@@ -45,38 +45,38 @@ final class EtcdMembership implements MembershipControl {
     }
 
     @Override
-    public Optional<String> refusal() {
-        return data.refusal();
+    public Optional<String> unsupportedReason() {
+        return data.unsupportedReason();
     }
 
     @Override
-    public Optional<String> growRefusal() {
-        return data.growRefusal();
+    public Optional<String> growUnsupportedReason() {
+        return data.growUnsupportedReason();
     }
 
     @Override
     public List<Node> members() {
-        return nodes(operator.agree("list its members", LOOK, EtcdMembers::list));
+        return nodes(operator.callWithQuorum("list its members", READ_TIMEOUT, EtcdMembers::list));
     }
 
     @Override
     public Map<Node, List<Node>> views() {
-        return operator.each(channel -> nodes(EtcdMembers.list(channel)));
+        return operator.queryAll(channel -> nodes(EtcdMembers.list(channel)));
     }
 
-    private List<Node> nodes(List<Member> found) {
+    private List<Node> nodes(List<Member> members) {
         return operator.sites().stream()
-                .filter(site -> EtcdMembers.at(site, found).isPresent())
-                .map(Site::node)
+                .filter(site -> EtcdMembers.findByPeerUrl(site, members).isPresent())
+                .map(NodeConfig::node)
                 .sorted()
                 .toList();
     }
 
     @Override
     public synchronized void remove(Node node) {
-        Site site = operator.site(node);
-        var unused = operator.agree("remove " + node, node, PATIENCE, channel -> {
-            EtcdMembers.at(site, EtcdMembers.list(channel))
+        NodeConfig site = operator.site(node);
+        var unused = operator.callWithQuorum("remove " + node, node, CHANGE_TIMEOUT, channel -> {
+            EtcdMembers.findByPeerUrl(site, EtcdMembers.list(channel))
                     .ifPresent(member -> channel.call(
                             ClusterGrpc.getMemberRemoveMethod(),
                             MemberRemoveRequest.newBuilder()
@@ -84,7 +84,7 @@ final class EtcdMembership implements MembershipControl {
                                     .build()));
             return true;
         });
-        data.released(node);
+        data.markRemoved(node);
     }
 
     @Override
@@ -96,7 +96,7 @@ final class EtcdMembership implements MembershipControl {
     public synchronized long readmit(Node node) {
         long bytes = data.discard(node);
         add(operator.site(node), false);
-        data.settled(node);
+        data.clearRemoved(node);
         return bytes;
     }
 
@@ -106,12 +106,12 @@ final class EtcdMembership implements MembershipControl {
     }
 
     @Override
-    public Optional<String> learnerRefusal() {
-        return growRefusal();
+    public Optional<String> learnerUnsupportedReason() {
+        return growUnsupportedReason();
     }
 
     @Override
-    public synchronized Node growLearner() {
+    public synchronized Node addLearner() {
         return grow(true);
     }
 
@@ -119,9 +119,9 @@ final class EtcdMembership implements MembershipControl {
     public synchronized void promote(Node learner) {
         operator.environment().processes().kill(learner);
         operator.environment().processes().start(learner);
-        Site site = operator.site(learner);
-        var unused = operator.agree("promote " + learner, learner, CATCH_UP, channel -> {
-            EtcdMembers.at(site, EtcdMembers.list(channel))
+        NodeConfig site = operator.site(learner);
+        var unused = operator.callWithQuorum("promote " + learner, learner, PROMOTE_TIMEOUT, channel -> {
+            EtcdMembers.findByPeerUrl(site, EtcdMembers.list(channel))
                     .filter(Member::getIsLearner)
                     .ifPresent(member -> channel.call(
                             ClusterGrpc.getMemberPromoteMethod(),
@@ -130,45 +130,46 @@ final class EtcdMembership implements MembershipControl {
                                     .build()));
             return true;
         });
-        if (!operator.serves(learner, EtcdMembers::reads)) {
+        if (!operator.awaitServing(learner, EtcdMembers::servesLinearizableReads)) {
             throw new FaultException(
                     learner + " was promoted but does not serve requests; see its log in the run directory");
         }
     }
 
     private Node grow(boolean learner) {
-        Site site = data.provisioning().addNode();
+        NodeConfig site = data.provisioning().addNode();
         Node node = site.node();
         operator.add(site);
         try {
             add(site, learner);
             operator.environment().processes().start(node);
-            if (!operator.serves(node, learner ? EtcdMembers::learns : EtcdMembers::reads)) {
+            if (!operator.awaitServing(
+                    node, learner ? EtcdMembers::servesAsLearner : EtcdMembers::servesLinearizableReads)) {
                 throw new FaultException(
                         node + " was added but does not serve requests; see its log in the run directory");
             }
             return node;
         } catch (FaultException e) {
-            FaultException.undo(e, () -> dismiss(node));
+            FaultException.rollBack(e, () -> removeAdded(node));
             throw e;
         }
     }
 
     @Override
-    public synchronized void dismiss(Node grown) {
-        remove(grown);
-        data.settled(grown);
-        data.provisioning().removeNode(grown);
-        operator.forget(grown);
-        roster.forget(grown);
+    public synchronized void removeAdded(Node addedNode) {
+        remove(addedNode);
+        data.clearRemoved(addedNode);
+        data.provisioning().removeNode(addedNode);
+        operator.forget(addedNode);
+        roster.forget(addedNode);
     }
 
-    private void add(Site site, boolean learner) {
+    private void add(NodeConfig site, boolean learner) {
         Node node = site.node();
-        List<Member> with = operator.agree("add " + node, node, PATIENCE, channel -> {
-            List<Member> now = EtcdMembers.list(channel);
-            if (EtcdMembers.at(site, now).isPresent()) {
-                return now; // an earlier attempt succeeded, but its response was lost
+        List<Member> members = operator.callWithQuorum("add " + node, node, CHANGE_TIMEOUT, channel -> {
+            List<Member> currentMembers = EtcdMembers.list(channel);
+            if (EtcdMembers.findByPeerUrl(site, currentMembers).isPresent()) {
+                return currentMembers; // an earlier attempt succeeded, but its response was lost
             }
             return channel.call(
                             ClusterGrpc.getMemberAddMethod(),
@@ -178,7 +179,7 @@ final class EtcdMembership implements MembershipControl {
                                     .build())
                     .getMembersList();
         });
-        roster.join(node, new Joining(site, initialCluster(with)));
+        roster.join(node, new InitialClusterSupplier(site, initialCluster(members)));
     }
 
     /**
@@ -188,7 +189,7 @@ final class EtcdMembership implements MembershipControl {
     private String initialCluster(List<Member> all) {
         Map<Long, String> names = all.stream().collect(Collectors.toMap(Member::getID, Member::getName));
         operator.sites()
-                .forEach(site -> EtcdMembers.at(site, all)
+                .forEach(site -> EtcdMembers.findByPeerUrl(site, all)
                         .ifPresent(
                                 member -> names.put(member.getID(), site.node().name())));
         return all.stream()
@@ -200,31 +201,32 @@ final class EtcdMembership implements MembershipControl {
      * Supplies {@code --initial-cluster} for each start of a joining node. The value must list the current members
      * until the node has joined; after that, etcd ignores it.
      */
-    private final class Joining implements Supplier<String> {
-        private final Site site;
-        private String known;
+    private final class InitialClusterSupplier implements Supplier<String> {
+        private final NodeConfig site;
+        private String lastKnown;
         private boolean joined;
 
-        Joining(Site site, String known) {
+        InitialClusterSupplier(NodeConfig site, String lastKnown) {
             this.site = site;
-            this.known = known;
+            this.lastKnown = lastKnown;
         }
 
         @Override
         public synchronized String get() {
             if (joined) {
-                return known;
+                return lastKnown;
             }
             try {
-                List<Member> now = operator.agree("list its members", site.node(), LOOK, EtcdMembers::list);
-                joined = EtcdMembers.at(site, now)
+                List<Member> currentMembers =
+                        operator.callWithQuorum("list its members", site.node(), READ_TIMEOUT, EtcdMembers::list);
+                joined = EtcdMembers.findByPeerUrl(site, currentMembers)
                         .filter(member -> !member.getName().isEmpty())
                         .isPresent();
-                known = joined ? known : initialCluster(now);
-            } catch (FaultException unknown) {
-                return known; // no quorum; use the last known list
+                lastKnown = joined ? lastKnown : initialCluster(currentMembers);
+            } catch (FaultException e) {
+                return lastKnown; // no quorum; use the last known list
             }
-            return known;
+            return lastKnown;
         }
     }
 }

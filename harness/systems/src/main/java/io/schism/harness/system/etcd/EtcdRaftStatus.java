@@ -20,33 +20,36 @@ import javax.net.ssl.SSLSocketFactory;
  *
  * @param term the current term
  * @param vote ID of the member voted for in this term, or 0
- * @param leads whether this member is the leader of this term
+ * @param isLeader whether this member is the leader of this term
  * @param lead ID of the leader, or 0
  * @param commit the commit index
  */
-record EtcdRaftStatus(long term, long vote, boolean leads, long lead, long commit) {
+record EtcdRaftStatus(long term, long vote, boolean isLeader, long lead, long commit) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int HEXADECIMAL = 16;
 
     /**
      * Fetches a member's Raft state.
      *
-     * @param security the socket factory if the member uses TLS
+     * @param socketFactory the socket factory if the member uses TLS
      * @return empty if the member does not publish its state or does not respond in time
      */
     static Optional<EtcdRaftStatus> of(
-            InetSocketAddress address, Optional<SSLSocketFactory> security, Duration deadline) {
+            InetSocketAddress address, Optional<SSLSocketFactory> socketFactory, Duration timeout) {
         try {
             URL url = new URL(
-                    security.isPresent() ? "https" : "http", address.getHostString(), address.getPort(), "/debug/vars");
+                    socketFactory.isPresent() ? "https" : "http",
+                    address.getHostString(),
+                    address.getPort(),
+                    "/debug/vars");
             HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
             if (connection instanceof HttpsURLConnection encrypted) {
-                security.ifPresent(encrypted::setSSLSocketFactory);
+                socketFactory.ifPresent(encrypted::setSSLSocketFactory);
             }
-            connection.setConnectTimeout((int) deadline.toMillis());
-            connection.setReadTimeout((int) deadline.toMillis());
-            try (InputStream answer = connection.getInputStream()) {
-                return read(JSON.readTree(answer).path("raft.status"));
+            connection.setConnectTimeout((int) timeout.toMillis());
+            connection.setReadTimeout((int) timeout.toMillis());
+            try (InputStream body = connection.getInputStream()) {
+                return read(JSON.readTree(body).path("raft.status"));
             }
         } catch (IOException | NumberFormatException e) {
             return Optional.empty(); // the member is down, or its version uses another format

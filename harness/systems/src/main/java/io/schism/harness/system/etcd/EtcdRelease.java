@@ -22,9 +22,9 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
     /** The binary that is tested by default. */
     static final String PROGRAM = "etcd";
     /** The fallback image for containers when there is no binary and no {@code --image}. */
-    static final String PUBLISHED = "quay.io/coreos/etcd:v3.5.30";
+    static final String OFFICIAL_IMAGE = "quay.io/coreos/etcd:v3.5.30";
 
-    private static final Duration ANSWER = Duration.ofSeconds(20);
+    private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
 
     /**
      * Resolves the release that a run tests.
@@ -33,8 +33,8 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
      */
     static EtcdRelease of(SystemOptions options) {
         return image(options, EtcdReleases::installed, reference -> {
-                    options.narrator().accept("no etcd on this machine; using image " + reference);
-                    return DockerEngine.connect().lacking(reference, ANSWER);
+                    options.progress().accept("no etcd on this machine; using image " + reference);
+                    return DockerEngine.connect().pullIfMissing(reference, PULL_TIMEOUT);
                 })
                 .map(EtcdRelease::ofImage)
                 .orElseGet(() -> of(
@@ -49,18 +49,18 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
     private static EtcdRelease ofImage(String image) {
         DockerEngine engine = DockerEngine.connect();
         engine.requireImage(image);
-        String printed = engine.ask(image, List.of(PROGRAM, "--version"));
-        return new EtcdRelease(PROGRAM, EtcdVersion.parse("etcd in image " + image, printed), Optional.of(image));
+        String output = engine.runCommand(image, List.of(PROGRAM, "--version"));
+        return new EtcdRelease(PROGRAM, EtcdVersion.parse("etcd in image " + image, output), Optional.of(image));
     }
 
     /**
      * Returns the image to test, or empty to test a local binary.
      *
      * @param installed tests whether a binary is installed
-     * @param lacking returns the reason why an image is unavailable, or empty if it is available
+     * @param unavailableReason returns the reason why an image is unavailable, or empty if it is available
      */
     static Optional<String> image(
-            SystemOptions options, Predicate<String> installed, Function<String, Optional<String>> lacking) {
+            SystemOptions options, Predicate<String> installed, Function<String, Optional<String>> unavailableReason) {
         if (!options.containers()) {
             return Optional.empty();
         }
@@ -75,31 +75,31 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         if (program.isPresent() || installed.test(PROGRAM)) {
             return Optional.empty();
         }
-        lacking.apply(PUBLISHED).ifPresent(why -> {
-            throw new EnvironmentException("etcd is not installed and its official image " + PUBLISHED
-                    + " cannot be pulled (" + why
+        unavailableReason.apply(OFFICIAL_IMAGE).ifPresent(reason -> {
+            throw new EnvironmentException("etcd is not installed and its official image " + OFFICIAL_IMAGE
+                    + " cannot be pulled (" + reason
                     + "); install etcd (Debian: apt-get install etcd-server) or specify another image with --image");
         });
-        return Optional.of(PUBLISHED);
+        return Optional.of(OFFICIAL_IMAGE);
     }
 
     /**
      * Returns the tool that restores snapshots: {@code etcdutl}, or {@code etcdctl} as a fallback before 3.6. Images
      * are assumed to contain the same tools as the official ones.
      */
-    Optional<String> restorer() {
+    Optional<String> restoreTool() {
         if (image.isPresent()) {
             return Optional.of(version.atLeast(3, 5) ? "etcdutl" : "etcdctl");
         }
         return Stream.of("etcdutl", "etcdctl")
                 .filter(tool -> tool.equals("etcdutl") || !version.atLeast(3, 6))
-                .map(this::beside)
+                .map(this::siblingPath)
                 .filter(EtcdReleases::installed)
                 .findFirst();
     }
 
     /** Returns the error message and hint for a missing restore tool. */
-    String withoutRestorer() {
+    String missingRestoreToolMessage() {
         String tool = version.atLeast(3, 6) ? "etcdutl" : "etcdctl";
         return "restoring a snapshot needs " + tool + " next to " + program + "; "
                 + (version.atLeast(3, 6)
@@ -108,7 +108,7 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
                         : "install it (Debian: apt-get install etcd-client)");
     }
 
-    private String beside(String tool) {
+    private String siblingPath(String tool) {
         return program.contains("/") ? Path.of(program).resolveSibling(tool).toString() : tool;
     }
 }

@@ -18,23 +18,23 @@ import java.util.stream.Stream;
  * Immutable; every call rereads the directory.
  */
 public final class EtcdReleases {
-    private static final String FOLDER_VARIABLE = "SCHISM_ETCD_DIR";
+    private static final String DIRECTORY_VARIABLE = "SCHISM_ETCD_DIR";
 
-    private final Path folder;
+    private final Path directory;
 
-    EtcdReleases(Path folder) {
-        this.folder = Objects.requireNonNull(folder, "directory");
+    EtcdReleases(Path directory) {
+        this.directory = Objects.requireNonNull(directory, "directory");
     }
 
     /** Returns the cache in {@code $SCHISM_ETCD_DIR}, which defaults to {@code ~/.cache/schism/etcd}. */
     public static EtcdReleases ofThisMachine() {
-        return new EtcdReleases(folder(System.getenv()));
+        return new EtcdReleases(directory(System.getenv()));
     }
 
-    static Path folder(Map<String, String> environment) {
-        String given = environment.getOrDefault(FOLDER_VARIABLE, "");
-        if (!given.isEmpty()) {
-            return Path.of(given);
+    static Path directory(Map<String, String> environment) {
+        String override = environment.getOrDefault(DIRECTORY_VARIABLE, "");
+        if (!override.isEmpty()) {
+            return Path.of(override);
         }
         String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
         Path base = cache.isEmpty() ? Path.of(System.getProperty("user.home", "."), ".cache") : Path.of(cache);
@@ -43,12 +43,12 @@ public final class EtcdReleases {
 
     /** Returns whether a binary exists, given its path or its name on the PATH. */
     public static boolean installed(String program) {
-        return SearchPath.named(program).isPresent();
+        return SearchPath.resolve(program).isPresent();
     }
 
     /** Returns the cache directory. */
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /** Returns the cached versions, oldest first. */
@@ -63,42 +63,42 @@ public final class EtcdReleases {
      *
      * @throws EnvironmentException if no cached release matches
      */
-    public String program(String asked) {
-        if (asked.matches("\\d+\\.\\d+\\.\\d+\\+")) {
-            return atLeast(asked.substring(0, asked.length() - 1));
+    public String program(String selector) {
+        if (selector.matches("\\d+\\.\\d+\\.\\d+\\+")) {
+            return atLeast(selector.substring(0, selector.length() - 1));
         }
-        if (!asked.matches("v?\\d+\\.\\d+(\\.\\d+(-[a-z]+\\.\\d+)?)?")) {
-            return asked;
+        if (!selector.matches("v?\\d+\\.\\d+(\\.\\d+(-[a-z]+\\.\\d+)?)?")) {
+            return selector;
         }
-        String wanted = asked.startsWith("v") ? asked.substring(1) : asked;
+        String versionPrefix = selector.startsWith("v") ? selector.substring(1) : selector;
         return newest(all().stream()
-                        .filter(version ->
-                                version.text().equals(wanted) || version.text().startsWith(wanted + ".")))
-                .orElseThrow(() -> missing(wanted, wanted));
+                        .filter(version -> version.text().equals(versionPrefix)
+                                || version.text().startsWith(versionPrefix + ".")))
+                .orElseThrow(() -> missing(versionPrefix, versionPrefix));
     }
 
     private String atLeast(String oldest) {
-        EtcdVersion least = EtcdVersion.named(oldest).orElseThrow();
+        EtcdVersion minimum = EtcdVersion.tryParse(oldest).orElseThrow();
         return newest(all().stream()
-                        .filter(version -> version.major() == least.major()
-                                && version.minor() == least.minor()
-                                && version.compareTo(least) >= 0))
-                .orElseThrow(() -> missing(minor(least) + " that is " + oldest + " or newer", minor(least)));
+                        .filter(version -> version.major() == minimum.major()
+                                && version.minor() == minimum.minor()
+                                && version.compareTo(minimum) >= 0))
+                .orElseThrow(() -> missing(minor(minimum) + " that is " + oldest + " or newer", minor(minimum)));
     }
 
     private static String minor(EtcdVersion version) {
         return version.major() + "." + version.minor();
     }
 
-    private EnvironmentException missing(String what, String wanted) {
-        return new EnvironmentException("there is no etcd " + what + " in " + folder + " (available: "
-                + (versions().isEmpty() ? "none" : String.join(", ", versions())) + "); " + mend(wanted)
+    private EnvironmentException missing(String description, String versionPrefix) {
+        return new EnvironmentException("there is no etcd " + description + " in " + directory + " (available: "
+                + (versions().isEmpty() ? "none" : String.join(", ", versions())) + "); " + installHint(versionPrefix)
                 + ", or give a path");
     }
 
     /** Returns a hint on how to obtain a release such as {@code 3.7} or {@code 3.7.4}. */
-    static String mend(String wanted) {
-        return "build it with .ci/fetch-etcd " + wanted
+    static String installHint(String versionPrefix) {
+        return "build it with .ci/fetch-etcd " + versionPrefix
                 + " (needs Go), or unpack an official release there as VERSION/etcd";
     }
 
@@ -107,33 +107,35 @@ public final class EtcdReleases {
      * next minor version, or failing that, of the same one. Releases before 3.5.26 and 3.6.11 only get a patch upgrade,
      * as etcd's upgrade guides require: a minor upgrade from them resurrects removed members.
      */
-    Optional<String> upgradeOf(EtcdVersion old) {
+    Optional<String> upgradeTarget(EtcdVersion old) {
         List<EtcdVersion> newer =
                 all().stream().filter(version -> version.compareTo(old) > 0).toList();
-        boolean ready = Stream.of("3.5.26", "3.6.11")
-                .flatMap(least -> EtcdVersion.named(least).stream())
-                .noneMatch(least -> least.minor() == old.minor() && old.compareTo(least) < 0);
-        return newest(newer.stream().filter(version -> ready && version.follows(old)))
+        boolean minorUpgradeAllowed = Stream.of("3.5.26", "3.6.11")
+                .flatMap(minimum -> EtcdVersion.tryParse(minimum).stream())
+                .noneMatch(minimum -> minimum.minor() == old.minor() && old.compareTo(minimum) < 0);
+        return newest(newer.stream().filter(version -> minorUpgradeAllowed && version.follows(old)))
                 .or(() -> newest(newer.stream()
                         .filter(version -> version.major() == old.major() && version.minor() == old.minor())));
     }
 
-    private Optional<String> newest(Stream<EtcdVersion> some) {
-        return some.max(Comparator.naturalOrder())
-                .map(version -> folder.resolve(version.text()).resolve("etcd").toString());
+    private Optional<String> newest(Stream<EtcdVersion> candidates) {
+        return candidates
+                .max(Comparator.naturalOrder())
+                .map(version ->
+                        directory.resolve(version.text()).resolve("etcd").toString());
     }
 
     private List<EtcdVersion> all() {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> entries = Files.list(folder)) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(entry -> Files.isExecutable(entry.resolve("etcd")))
-                    .flatMap(entry -> EtcdVersion.named(String.valueOf(entry.getFileName())).stream())
+                    .flatMap(entry -> EtcdVersion.tryParse(String.valueOf(entry.getFileName())).stream())
                     .sorted()
                     .collect(Collectors.toList());
         } catch (IOException e) {
-            throw new EnvironmentException("cannot read " + folder + " (" + e + "); make it readable", e);
+            throw new EnvironmentException("cannot read " + directory + " (" + e + "); make it readable", e);
         }
     }
 }

@@ -18,32 +18,32 @@ import javax.net.ssl.SSLSocketFactory;
 
 /** Inspects one member through Status, {@code /debug/vars} and HashKV. Not thread-safe. */
 final class EtcdReplica implements Replica {
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final PinnedChannel channel;
     private final InetSocketAddress address;
-    private final Optional<SSLSocketFactory> security;
+    private final Optional<SSLSocketFactory> socketFactory;
     private final Map<Long, String> names = new HashMap<>();
 
-    EtcdReplica(PinnedChannel channel, InetSocketAddress address, Optional<SSLSocketFactory> security) {
+    EtcdReplica(PinnedChannel channel, InetSocketAddress address, Optional<SSLSocketFactory> socketFactory) {
         this.channel = channel;
         this.address = address;
-        this.security = security;
+        this.socketFactory = socketFactory;
     }
 
     /** Reads Status before the Raft state, so that the applied index cannot exceed the commit index. */
     @Override
-    public Standing standing() {
+    public NodeStatus status() {
         StatusResponse status = EtcdMembers.status(channel);
         long self = status.getHeader().getMemberId();
-        Optional<EtcdRaftStatus> raft = EtcdRaftStatus.of(address, security, channel.deadline());
+        Optional<EtcdRaftStatus> raft = EtcdRaftStatus.of(address, socketFactory, channel.timeout());
         long leader = raft.map(EtcdRaftStatus::lead).orElse(status.getLeader());
-        return new Standing(
+        return new NodeStatus(
                 name(self).orElse(Long.toHexString(self)),
                 raft.isPresent(),
-                raft.map(EtcdRaftStatus::leads).orElse(leader == self),
+                raft.map(EtcdRaftStatus::isLeader).orElse(leader == self),
                 raft.map(EtcdRaftStatus::term).orElse(status.getRaftTerm()),
-                raft.flatMap(said -> name(said.vote())),
+                raft.flatMap(state -> name(state.vote())),
                 name(leader),
                 raft.map(EtcdRaftStatus::commit).orElse(status.getRaftIndex()),
                 status.getRaftAppliedIndex(),
@@ -59,14 +59,14 @@ final class EtcdReplica implements Replica {
      * belongs to that index.
      */
     @Override
-    public Optional<Place> place() {
-        EtcdMembers.reads(channel);
+    public Optional<AppliedState> appliedState() {
+        EtcdMembers.servesLinearizableReads(channel);
         StatusResponse before = EtcdMembers.status(channel);
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             StatusResponse after = EtcdMembers.status(channel);
             long applied = after.getRaftAppliedIndex();
             if (before.getRaftAppliedIndex() == applied && after.getRaftIndex() == applied) {
-                return Optional.of(new Place(applied, after.getHeader().getRevision()));
+                return Optional.of(new AppliedState(applied, after.getHeader().getRevision()));
             }
             before = after;
         }
@@ -86,11 +86,11 @@ final class EtcdReplica implements Replica {
     }
 
     @Override
-    public Optional<Digest> digest(long position) {
-        HashKVRequest request = HashKVRequest.newBuilder().setRevision(position).build();
+    public Optional<Digest> digest(long revision) {
+        HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
         try {
             HashKVResponse response = channel.call(MaintenanceGrpc.getHashKVMethod(), request);
-            return Optional.of(new Digest(position, response.getCompactRevision(), response.getHash()));
+            return Optional.of(new Digest(revision, response.getCompactRevision(), response.getHash()));
         } catch (StoreException e) {
             // The revision is compacted, or this member has not reached it yet.
             if (e.kind() == Kind.COMPACTED || e.kind() == Kind.INVALID_REQUEST) {

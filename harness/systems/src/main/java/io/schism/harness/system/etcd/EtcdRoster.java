@@ -10,15 +10,15 @@ import java.util.function.Supplier;
 final class EtcdRoster {
     private final Map<Node, EtcdRelease> releases = new ConcurrentHashMap<>();
     private final Map<Node, Supplier<String>> joining = new ConcurrentHashMap<>();
-    private volatile EtcdRelease standard;
+    private volatile EtcdRelease defaultRelease;
 
-    EtcdRoster(EtcdRelease standard) {
-        this.standard = standard;
+    EtcdRoster(EtcdRelease defaultRelease) {
+        this.defaultRelease = defaultRelease;
     }
 
     /** Returns the release that the node runs at its next start. */
     EtcdRelease release(Node node) {
-        return releases.getOrDefault(node, standard);
+        return releases.getOrDefault(node, defaultRelease);
     }
 
     void install(Node node, EtcdRelease release) {
@@ -26,8 +26,8 @@ final class EtcdRoster {
     }
 
     /** Sets the release for the next start of all nodes, including nodes added later. */
-    void standard(EtcdRelease release) {
-        standard = release;
+    void defaultRelease(EtcdRelease release) {
+        defaultRelease = release;
         releases.clear();
     }
 
@@ -42,12 +42,12 @@ final class EtcdRoster {
     }
 
     /** Records that the node's data now belongs to a newly bootstrapped cluster, as after a restore. */
-    void founded(Node node) {
+    void markBootstrapped(Node node) {
         joining.remove(node);
     }
 
     /** Returns the {@code --initial-cluster} value of a joining node, or empty if the node bootstraps a cluster. */
-    Optional<String> joined(Node node) {
+    Optional<String> existingCluster(Node node) {
         return Optional.ofNullable(joining.get(node)).map(Supplier::get);
     }
 

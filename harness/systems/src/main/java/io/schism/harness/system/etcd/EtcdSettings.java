@@ -58,7 +58,7 @@ final class EtcdSettings {
             Client.PINNED,
             "Client library. Schism's own client (`pinned`) sends each request once, to one member. jetcd 0.8.2 retries"
                     + " requests automatically, including writes, unless retries are disabled.");
-    static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.some(
+    static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.enumSet(
             "known-bugs",
             EtcdIssue.class,
             "Known bugs to check for anyway, by etcd issue number. By default, the `store` and `kubernetes` workloads avoid"
@@ -122,15 +122,15 @@ final class EtcdSettings {
         RETRYING("jetcd-0.8.2"),
         NOT_RETRYING("jetcd-0.8.2-without-retries");
 
-        private final String word;
+        private final String id;
 
-        Client(String word) {
-            this.word = word;
+        Client(String id) {
+            this.id = id;
         }
 
         @Override
         public String toString() {
-            return word;
+            return id;
         }
     }
 
@@ -139,20 +139,20 @@ final class EtcdSettings {
      *
      * @throws IllegalArgumentException if a key is unknown, a value is invalid, or two values conflict
      */
-    static Settings of(Map<String, String> given) {
-        Settings settings = Settings.of(ALL, given);
+    static Settings of(Map<String, String> overrides) {
+        Settings settings = Settings.of(ALL, overrides);
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(5)) < 0) {
             throw new IllegalArgumentException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be at least five times the heartbeat (" + settings.text(HEARTBEAT)
                     + "); etcd requires this");
         }
-        boolean plain = settings.get(READ) == Read.LINEARIZABLE && settings.get(TLS) == Tls.NONE;
-        if (settings.get(CLIENT) != Client.PINNED && !plain) {
+        boolean defaultReadAndTls = settings.get(READ) == Read.LINEARIZABLE && settings.get(TLS) == Tls.NONE;
+        if (settings.get(CLIENT) != Client.PINNED && !defaultReadAndTls) {
             throw new IllegalArgumentException("--set client=" + settings.text(CLIENT)
                     + " supports only linearizable reads without TLS; remove --set read and --set tls, or use client="
                     + Client.PINNED);
         }
-        if (!settings.get(API_SERVER).isEmpty() && (settings.get(CLIENT) != Client.PINNED || !plain)) {
+        if (!settings.get(API_SERVER).isEmpty() && (settings.get(CLIENT) != Client.PINNED || !defaultReadAndTls)) {
             throw new IllegalArgumentException(
                     "--set api-server cannot be combined with --set read, tls or client; remove those settings");
         }

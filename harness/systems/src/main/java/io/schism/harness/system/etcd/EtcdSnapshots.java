@@ -3,10 +3,10 @@ package io.schism.harness.system.etcd;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.SnapshotResponse;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.Site;
 import io.schism.harness.system.OperatorClient;
-import io.schism.harness.system.SavedFile;
+import io.schism.harness.system.SnapshotFile;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
@@ -19,48 +19,48 @@ import java.util.function.Function;
 
 /** Saves etcd snapshots and restores them with {@code etcdutl} or {@code etcdctl}, as an operator would. */
 final class EtcdSnapshots implements SnapshotControl {
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final OperatorClient<PinnedChannel> operator;
     private final EtcdRoster roster;
-    private final String founders;
-    private final Function<Site, String> peerUrl;
+    private final String initialCluster;
+    private final Function<NodeConfig, String> peerUrl;
 
     /**
      * Creates the control for one cluster.
      *
-     * @param founders the {@code --initial-cluster} value of the original members
+     * @param initialCluster the {@code --initial-cluster} value of the original members
      * @param peerUrl returns the peer URL that a node advertises
      */
     EtcdSnapshots(
             OperatorClient<PinnedChannel> operator,
             EtcdRoster roster,
-            String founders,
-            Function<Site, String> peerUrl) {
+            String initialCluster,
+            Function<NodeConfig, String> peerUrl) {
         this.operator = operator;
         this.roster = roster;
-        this.founders = founders;
+        this.initialCluster = initialCluster;
         this.peerUrl = peerUrl;
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         if (operator.environment().provisioning().isEmpty()) {
             return Optional.of("this environment has no access to node data; use --env local or docker");
         }
         return operator.sites().stream()
                 .map(site -> roster.release(site.node()))
-                .filter(release -> release.restorer().isEmpty())
+                .filter(release -> release.restoreTool().isEmpty())
                 .findFirst()
-                .map(EtcdRelease::withoutRestorer);
+                .map(EtcdRelease::missingRestoreToolMessage);
     }
 
     @Override
-    public Optional<String> aheadRefusal() {
-        return refusal()
+    public Optional<String> bumpUnsupportedReason() {
+        return unsupportedReason()
                 .or(() -> operator.sites().stream()
                         .map(site -> roster.release(site.node()))
-                        .filter(release -> release.restorer()
+                        .filter(release -> release.restoreTool()
                                 .filter(tool -> tool.endsWith("etcdutl"))
                                 .isEmpty())
                         .findFirst()
@@ -69,55 +69,55 @@ final class EtcdSnapshots implements SnapshotControl {
     }
 
     @Override
-    public long position() {
-        return operator.agree("report its revision", LOOK, EtcdMembers::revision);
+    public long revision() {
+        return operator.callWithQuorum("report its revision", READ_TIMEOUT, EtcdMembers::revision);
     }
 
     @Override
-    public Saved save() {
-        return operator.agree("save a snapshot", LOOK, channel -> {
+    public SavedSnapshot save() {
+        return operator.callWithQuorum("save a snapshot", READ_TIMEOUT, channel -> {
             long revision = EtcdMembers.revision(channel);
-            List<SnapshotResponse> parts =
+            List<SnapshotResponse> chunks =
                     channel.collect(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
-            return SavedFile.of(revision, out -> {
-                for (SnapshotResponse part : parts) {
-                    part.getBlob().writeTo(out);
+            return SnapshotFile.of(revision, out -> {
+                for (SnapshotResponse chunk : chunks) {
+                    chunk.getBlob().writeTo(out);
                 }
             });
         });
     }
 
     @Override
-    public void stage(Saved saved, Node node, long ahead) {
-        SavedFile file = (SavedFile) saved;
-        Site site = operator.site(node);
+    public void stage(SavedSnapshot saved, Node node, long revisionBump) {
+        SnapshotFile file = (SnapshotFile) saved;
+        NodeConfig site = operator.site(node);
         var unused = provisioning().run(node, file.path(), snapshot -> {
             List<String> command = new ArrayList<>(List.of(
-                    roster.release(node).restorer().orElseThrow(),
+                    roster.release(node).restoreTool().orElseThrow(),
                     "snapshot",
                     "restore",
                     snapshot,
                     "--name=" + node.name(),
-                    "--initial-cluster=" + founders,
+                    "--initial-cluster=" + initialCluster,
                     "--initial-cluster-token=" + EtcdFlags.TOKEN,
                     "--initial-advertise-peer-urls=" + peerUrl.apply(site),
                     "--data-dir=" + site.dataDirectory() + "/" + file.name()));
-            if (ahead > 0) {
-                command.addAll(List.of("--bump-revision=" + ahead, "--mark-compacted"));
+            if (revisionBump > 0) {
+                command.addAll(List.of("--bump-revision=" + revisionBump, "--mark-compacted"));
             }
             return command;
         });
     }
 
     @Override
-    public void putBack(Saved saved, Node dead, long ahead) {
-        ((SavedFile) saved).replaceData(provisioning(), dead, () -> stage(saved, dead, ahead));
-        roster.founded(dead);
+    public void restoreFrom(SavedSnapshot saved, Node dead, long revisionBump) {
+        ((SnapshotFile) saved).replaceData(provisioning(), dead, () -> stage(saved, dead, revisionBump));
+        roster.markBootstrapped(dead);
     }
 
     private Provisioning provisioning() {
         return operator.environment()
                 .provisioning()
-                .orElseThrow(() -> new FaultException(refusal().orElseThrow()));
+                .orElseThrow(() -> new FaultException(unsupportedReason().orElseThrow()));
     }
 }

@@ -32,16 +32,7 @@ import io.etcd.jetcd.api.lock.LockResponse;
 import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Keys;
-import io.schism.checkers.replay.StoreAnswer;
-import io.schism.checkers.replay.StoreAnswer.Acquired;
-import io.schism.checkers.replay.StoreAnswer.Decided;
-import io.schism.checkers.replay.StoreAnswer.Deleted;
-import io.schism.checkers.replay.StoreAnswer.Done;
-import io.schism.checkers.replay.StoreAnswer.Found;
-import io.schism.checkers.replay.StoreAnswer.Leased;
-import io.schism.checkers.replay.StoreAnswer.Told;
-import io.schism.checkers.replay.StoreAnswer.Written;
+import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Column;
@@ -49,15 +40,24 @@ import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Release;
-import io.schism.checkers.replay.StoreRequest.Renew;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreRequest.Watched;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.DeleteResult;
+import io.schism.checkers.replay.StoreResponse.EmptyResponse;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.replay.StoreResponse.PutResult;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.harness.system.channel.PinnedChannel;
-import io.schism.workloads.client.PositionedStore;
+import io.schism.workloads.client.RevisionedStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,56 +66,56 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Translates store requests one-to-one into etcd RPCs to a single member. */
-final class EtcdStore implements PositionedStore {
-    private static final ByteString FIRST = ByteString.copyFrom(new byte[] {0});
-    private static final ByteString TO_THE_END = FIRST;
+final class EtcdStore implements RevisionedStore {
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
+    private static final ByteString KEYSPACE_END = FIRST_KEY;
     /** Interval between a watch's progress requests. */
-    private static final long PROGRESS_NANOS = 20_000_000;
+    private static final long PROGRESS_INTERVAL_NANOS = 20_000_000;
 
     private final PinnedChannel channel;
     private final EtcdLeases leases;
     private final boolean serializable;
-    private final Set<EtcdIssue> shown;
+    private final Set<EtcdIssue> checkedIssues;
 
     /**
      * Creates a store.
      *
      * @param serializable whether to send every read as serializable, even if the workload expects a linearizable one
-     * @param shown the known bugs to check for
+     * @param checkedIssues the known bugs to check for
      */
-    EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> shown) {
+    EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> checkedIssues) {
         this.channel = channel;
         this.leases = leases;
         this.serializable = serializable;
-        this.shown = shown;
+        this.checkedIssues = checkedIssues;
     }
 
     @Override
-    public StoreAnswer answer(StoreRequest request) {
+    public StoreResponse execute(StoreRequest request) {
         if (request instanceof Get get) {
-            return found(get, channel.call(KVGrpc.getRangeMethod(), range(get)));
+            return toGetResponse(get, channel.call(KVGrpc.getRangeMethod(), range(get)));
         }
         if (request instanceof Put put) {
-            return written(channel.call(KVGrpc.getPutMethod(), put(put)));
+            return toPutResponse(channel.call(KVGrpc.getPutMethod(), put(put)));
         }
         if (request instanceof Delete delete) {
-            return deleted(channel.call(KVGrpc.getDeleteRangeMethod(), delete(delete)));
+            return toDeleteResponse(channel.call(KVGrpc.getDeleteRangeMethod(), delete(delete)));
         }
         if (request instanceof Txn txn) {
-            return decided(txn, channel.call(KVGrpc.getTxnMethod(), txn(txn)));
+            return toTxnResponse(txn, channel.call(KVGrpc.getTxnMethod(), txn(txn)));
         }
         if (request instanceof Grant grant) {
             LeaseGrantResponse response = channel.call(
                     LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setTTL(grant.seconds()).build());
-            return leased(response.getHeader(), response.getID(), response.getTTL());
+            return toLeaseResponse(response.getHeader(), response.getID(), response.getTTL());
         }
-        if (request instanceof Renew renew) {
-            LeaseKeepAliveResponse response = leases.renew(renew.lease());
-            return leased(response.getHeader(), response.getID(), response.getTTL());
+        if (request instanceof KeepAlive renew) {
+            LeaseKeepAliveResponse response = leases.keepAliveOnce(renew.lease());
+            return toLeaseResponse(response.getHeader(), response.getID(), response.getTTL());
         }
         if (request instanceof Revoke revoke) {
-            return new Done(channel.call(
+            return new EmptyResponse(channel.call(
                             LeaseGrpc.getLeaseRevokeMethod(),
                             LeaseRevokeRequest.newBuilder()
                                     .setID(revoke.lease())
@@ -124,7 +124,7 @@ final class EtcdStore implements PositionedStore {
                     .getRevision());
         }
         if (request instanceof Compact compact) {
-            return new Done(channel.call(
+            return new EmptyResponse(channel.call(
                             KVGrpc.getCompactMethod(),
                             CompactionRequest.newBuilder()
                                     .setRevision(compact.at())
@@ -136,7 +136,7 @@ final class EtcdStore implements PositionedStore {
             return acquire.election() ? campaign(acquire) : lock(acquire);
         }
         if (request instanceof Release release) {
-            return new Done(release.election() ? resign(release) : unlock(release));
+            return new EmptyResponse(release.election() ? resign(release) : unlock(release));
         }
         throw new IllegalArgumentException("not a unary request: " + request);
     }
@@ -145,44 +145,45 @@ final class EtcdStore implements PositionedStore {
      * Converts a lease response. On versions affected by etcd #15247, the expiry guarantee is limited to the term of
      * the response.
      */
-    private Leased leased(ResponseHeader header, long lease, long seconds) {
+    private LeaseResponse toLeaseResponse(ResponseHeader header, long lease, long seconds) {
         long term = header.getRaftTerm();
-        return new Leased(header.getRevision(), lease, seconds, shown.contains(EtcdIssue.LEASES) ? 0 : term, term);
+        return new LeaseResponse(
+                header.getRevision(), lease, seconds, checkedIssues.contains(EtcdIssue.LEASES) ? 0 : term, term);
     }
 
     @Override
-    public Feed changes(long from) {
-        return feed(WatchStream.open(channel, FIRST, TO_THE_END, from, false));
+    public WatchStream watch(long from) {
+        return toWatchStream(GrpcWatchStream.open(channel, FIRST_KEY, KEYSPACE_END, from, false));
     }
 
     @Override
-    public Feed changes(long from, Watched watched) {
+    public WatchStream watch(long from, WatchOptions watched) {
         List<WatchCreateRequest> watches = new ArrayList<>();
-        for (int i = 0; i < watched.beside(); i++) {
+        for (int i = 0; i < watched.idleWatches(); i++) {
             // etcd indexes single-key and range watches separately, so create both kinds.
-            watches.add(watch(i % 2 == 0 ? Keys.one("idle" + i) : Keys.prefix("idle" + i), from, false));
+            watches.add(watch(i % 2 == 0 ? KeyRange.one("idle" + i) : KeyRange.prefix("idle" + i), from, false));
         }
         // Vary the real watch's index among the idle ones, so that it can hit a limit on the number of watches.
         watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
-        return feed(WatchStream.open(channel, watches));
+        return toWatchStream(GrpcWatchStream.open(channel, watches));
     }
 
-    private static WatchCreateRequest watch(Keys keys, long from, boolean previous) {
-        return WatchStream.watch(Bytes.of(keys.first()), end(keys), from, previous);
+    private static WatchCreateRequest watch(KeyRange keys, long from, boolean previous) {
+        return GrpcWatchStream.watch(Bytes.of(keys.first()), end(keys), from, previous);
     }
 
-    private Feed feed(WatchStream stream) {
-        boolean asks = shown.contains(EtcdIssue.PROGRESS);
-        return new Feed() {
-            private long asked = System.nanoTime();
+    private WatchStream toWatchStream(GrpcWatchStream stream) {
+        boolean requestsProgress = checkedIssues.contains(EtcdIssue.PROGRESS);
+        return new WatchStream() {
+            private long lastRequestNanos = System.nanoTime();
 
             @Override
-            public Optional<Told> next(Duration within) {
-                if (asks && System.nanoTime() - asked > PROGRESS_NANOS) {
-                    asked = System.nanoTime();
+            public Optional<WatchResponse> next(Duration timeout) {
+                if (requestsProgress && System.nanoTime() - lastRequestNanos > PROGRESS_INTERVAL_NANOS) {
+                    lastRequestNanos = System.nanoTime();
                     stream.requestProgress();
                 }
-                return stream.next(within).map(message -> told(message, asks));
+                return stream.next(timeout).map(message -> toWatchResponse(message, requestsProgress));
             }
 
             @Override
@@ -196,27 +197,27 @@ final class EtcdStore implements PositionedStore {
      * Converts a watch response. A response with events is complete only up to its last event, because its header
      * revision may be ahead of that. A response without events is a progress notification for its header revision.
      */
-    private static Told told(io.etcd.jetcd.api.WatchResponse message, boolean progress) {
+    private static WatchResponse toWatchResponse(io.etcd.jetcd.api.WatchResponse message, boolean progress) {
         List<Entry> changes =
                 message.getEventsList().stream().map(EtcdStore::change).toList();
         if (changes.isEmpty()) {
-            return new Told(progress ? message.getHeader().getRevision() : 0, changes);
+            return new WatchResponse(progress ? message.getHeader().getRevision() : 0, changes);
         }
         List<Entry> previous = message.getEventsList().stream()
                 .filter(Event::hasPrevKv)
                 .map(event -> entry(event.getPrevKv()))
                 .toList();
-        return new Told(changes.get(changes.size() - 1).modified(), changes, previous);
+        return new WatchResponse(changes.get(changes.size() - 1).modRevision(), changes, previous);
     }
 
-    private StoreAnswer lock(Acquire acquire) {
+    private StoreResponse lock(Acquire acquire) {
         LockResponse response = channel.call(
                 LockGrpc.getLockMethod(),
                 LockRequest.newBuilder()
                         .setName(Bytes.of(acquire.name()))
                         .setLease(acquire.lease())
                         .build());
-        return new Acquired(
+        return new AcquireResponse(
                 response.getHeader().getRevision(), response.getKey().toStringUtf8(), 0);
     }
 
@@ -230,7 +231,7 @@ final class EtcdStore implements PositionedStore {
                 .getRevision();
     }
 
-    private StoreAnswer campaign(Acquire acquire) {
+    private StoreResponse campaign(Acquire acquire) {
         CampaignResponse response = channel.call(
                 ElectionGrpc.getCampaignMethod(),
                 CampaignRequest.newBuilder()
@@ -238,7 +239,7 @@ final class EtcdStore implements PositionedStore {
                         .setLease(acquire.lease())
                         .setValue(Bytes.of(acquire.value()))
                         .build());
-        return new Acquired(
+        return new AcquireResponse(
                 response.getHeader().getRevision(),
                 response.getLeader().getKey().toStringUtf8(),
                 response.getLeader().getRev());
@@ -304,7 +305,7 @@ final class EtcdStore implements PositionedStore {
                 .build();
     }
 
-    private static ByteString end(Keys keys) {
+    private static ByteString end(KeyRange keys) {
         return keys.end() == null ? ByteString.EMPTY : Bytes.of(keys.end());
     }
 
@@ -365,47 +366,47 @@ final class EtcdStore implements PositionedStore {
 
     // Responses
 
-    private Found found(@Nullable StoreRequest request, RangeResponse response) {
+    private GetResult toGetResponse(@Nullable StoreRequest request, RangeResponse response) {
         List<Entry> entries = entries(response.getKvsList());
         boolean keysOnly = request instanceof Get get && get.part() == Part.KEYS;
-        return new Found(
+        return new GetResult(
                 response.getHeader().getRevision(),
                 response.getCount(),
                 response.getMore(),
-                keysOnly && !shown.contains(EtcdIssue.LEASES_OF_KEYS)
+                keysOnly && !checkedIssues.contains(EtcdIssue.LEASES_OF_KEYS)
                         ? entries.stream().map(Entry::withoutLease).toList()
                         : entries);
     }
 
-    private static Written written(io.etcd.jetcd.api.PutResponse response) {
-        return new Written(
+    private static PutResult toPutResponse(io.etcd.jetcd.api.PutResponse response) {
+        return new PutResult(
                 response.getHeader().getRevision(), response.hasPrevKv() ? entry(response.getPrevKv()) : null);
     }
 
-    private static Deleted deleted(DeleteRangeResponse response) {
-        return new Deleted(
+    private static DeleteResult toDeleteResponse(DeleteRangeResponse response) {
+        return new DeleteResult(
                 response.getHeader().getRevision(), response.getDeleted(), entries(response.getPrevKvsList()));
     }
 
-    private Decided decided(Txn txn, io.etcd.jetcd.api.TxnResponse response) {
+    private TxnResult toTxnResponse(Txn txn, io.etcd.jetcd.api.TxnResponse response) {
         List<StoreRequest> steps = response.getSucceeded() ? txn.then() : txn.otherwise();
-        List<StoreAnswer> answers = new ArrayList<>();
+        List<StoreResponse> responses = new ArrayList<>();
         for (int i = 0; i < response.getResponsesCount(); i++) {
-            answers.add(toResponse(i < steps.size() ? steps.get(i) : null, response.getResponses(i)));
+            responses.add(toResponse(i < steps.size() ? steps.get(i) : null, response.getResponses(i)));
         }
-        return new Decided(response.getHeader().getRevision(), response.getSucceeded(), answers);
+        return new TxnResult(response.getHeader().getRevision(), response.getSucceeded(), responses);
     }
 
-    private StoreAnswer toResponse(@Nullable StoreRequest step, ResponseOp response) {
+    private StoreResponse toResponse(@Nullable StoreRequest step, ResponseOp response) {
         return switch (response.getResponseCase()) {
-            case RESPONSE_RANGE -> found(step, response.getResponseRange());
-            case RESPONSE_PUT -> written(response.getResponsePut());
-            case RESPONSE_DELETE_RANGE -> deleted(response.getResponseDeleteRange());
+            case RESPONSE_RANGE -> toGetResponse(step, response.getResponseRange());
+            case RESPONSE_PUT -> toPutResponse(response.getResponsePut());
+            case RESPONSE_DELETE_RANGE -> toDeleteResponse(response.getResponseDeleteRange());
             case RESPONSE_TXN ->
-                decided(
+                toTxnResponse(
                         step instanceof Txn txn ? txn : new Txn(List.of(), List.of(), List.of()),
                         response.getResponseTxn());
-            case RESPONSE_NOT_SET -> new Done(0);
+            case RESPONSE_NOT_SET -> new EmptyResponse(0);
         };
     }
 

@@ -4,10 +4,10 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.schism.checkers.Checker;
 import io.schism.harness.disk.DataFiles;
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Launch;
-import io.schism.harness.environment.Site;
-import io.schism.harness.environment.docker.image.Recipe;
-import io.schism.harness.system.AbilitySession;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.system.CompositeSession;
 import io.schism.harness.system.NodePoll;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.Settings;
@@ -30,12 +30,12 @@ import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.Pages;
-import io.schism.workloads.client.PositionedKeyValue;
-import io.schism.workloads.client.PositionedStore;
 import io.schism.workloads.client.Ranges;
 import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.RevisionedKeyValue;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StreamedRanges;
 import io.schism.workloads.client.Transactions;
 import io.schism.workloads.client.Watches;
@@ -59,16 +59,16 @@ import org.jspecify.annotations.Nullable;
 
 /** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
 final class EtcdSystem implements TestedSystem {
-    private static final Duration APART = Duration.ofMillis(150);
+    private static final Duration START_STAGGER = Duration.ofMillis(150);
 
     private final EtcdRelease release;
     private final Settings settings;
-    private static final Pattern BECAME =
+    private static final Pattern ROLE_CHANGE =
             Pattern.compile("[0-9a-f]+ became (leader|follower|candidate|pre-candidate) at term (\\d+)");
 
     private final Optional<EtcdCertificates> certificates;
     private final EtcdRoster roster;
-    private final Set<EtcdIssue> shown;
+    private final Set<EtcdIssue> checkedIssues;
     /** The newest version that any member may run during this run. */
     private final EtcdVersion newest;
     /** The oldest version that any member may run during this run. */
@@ -94,12 +94,13 @@ final class EtcdSystem implements TestedSystem {
         this.apiServer = Optional.of(settings.get(EtcdSettings.API_SERVER))
                 .filter(program -> !program.isEmpty())
                 .map(ApiServers::find);
-        this.shown = EtcdIssue.shown(release.version(), settings.get(EtcdSettings.KNOWN_BUGS));
+        this.checkedIssues = EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS));
         Optional<EtcdVersion> other = versionsChange
                 ? EtcdUpgrades.target(release, settings.get(EtcdSettings.UPGRADE_TO))
                         .map(EtcdRelease::version)
                 : Optional.empty();
-        other.ifPresent(version -> shown.retainAll(EtcdIssue.shown(version, settings.get(EtcdSettings.KNOWN_BUGS))));
+        other.ifPresent(version ->
+                checkedIssues.retainAll(EtcdIssue.checkedIssues(version, settings.get(EtcdSettings.KNOWN_BUGS))));
         List<EtcdVersion> versions = Stream.concat(Stream.of(release.version()), other.stream())
                 .sorted()
                 .toList();
@@ -132,14 +133,14 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public Recipe recipe(Optional<String> program) {
+    public ImageSpec imageSpec(Optional<String> program) {
         return EtcdType.recipe(program.orElse(release.program()));
     }
 
     @Override
     public void prepare(Path runDirectory) {
         logs = runDirectory.resolve("nodes");
-        certificates.ifPresent(made -> made.writeTo(runDirectory.resolve("tls")));
+        certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
     }
 
     /**
@@ -147,11 +148,11 @@ final class EtcdSystem implements TestedSystem {
      * its proxy from the environment; the user's {@code NO_PROXY} is cleared so that it cannot bypass the proxy.
      */
     @Override
-    public Launch launch(Site site, List<Site> all) {
+    public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         EtcdRelease installed = roster.release(site.node());
         List<String> command = new ArrayList<>();
         command.add(installed.program());
-        command.addAll(EtcdFlags.of(installed.version(), settings, site, all, roster.joined(site.node())));
+        command.addAll(EtcdFlags.of(installed.version(), settings, site, all, roster.existingCluster(site.node())));
         Map<String, String> environment = new LinkedHashMap<>();
         site.forwardProxyPort().ifPresent(port -> {
             for (String name : List.of("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")) {
@@ -163,9 +164,11 @@ final class EtcdSystem implements TestedSystem {
         if (settings.get(EtcdSettings.VERIFY)) {
             environment.put("ETCD_VERIFY", "all");
         }
-        certificates.ifPresent(made -> command.addAll(made.flags(site)));
-        return new Launch(
-                command, environment, certificates.map(made -> made.files(site)).orElse(List.of()));
+        certificates.ifPresent(certs -> command.addAll(certs.flags(site)));
+        return new LaunchSpec(
+                command,
+                environment,
+                certificates.map(certs -> certs.files(site)).orElse(List.of()));
     }
 
     /**
@@ -173,8 +176,8 @@ final class EtcdSystem implements TestedSystem {
      * respond yet.
      */
     @Override
-    public Duration startsApart() {
-        return APART;
+    public Duration startInterval() {
+        return START_STAGGER;
     }
 
     @Override
@@ -190,23 +193,23 @@ final class EtcdSystem implements TestedSystem {
     public Optional<Node> leader(Environment environment, Duration deadline) {
         OperatorClient<PinnedChannel> operator = operator(environment);
         return NodePoll.leader(
-                environment.nodes(), node -> operator.answer(node, deadline, EtcdMembers::status), this::leaders);
+                environment.nodes(), node -> operator.query(node, deadline, EtcdMembers::status), this::leaders);
     }
 
     /** Maps the reported leader IDs to nodes. A node's member ID is learned from its own status response. */
-    private List<Node> leaders(Map<Node, StatusResponse> answers) {
-        answers.forEach((node, status) -> members.put(status.getHeader().getMemberId(), node));
-        return answers.values().stream()
+    private List<Node> leaders(Map<Node, StatusResponse> statuses) {
+        statuses.forEach((node, status) -> members.put(status.getHeader().getMemberId(), node));
+        return statuses.values().stream()
                 .map(status -> members.get(status.getLeader()))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     @Override
-    public Optional<RoleTaken> roleTaken(String logLine) {
-        Matcher line = BECAME.matcher(logLine);
+    public Optional<RoleChange> parseRoleChange(String logLine) {
+        Matcher line = ROLE_CHANGE.matcher(logLine);
         return line.find()
-                ? Optional.of(new RoleTaken(
+                ? Optional.of(new RoleChange(
                         switch (line.group(1)) {
                             case "leader" -> Role.LEADER;
                             case "follower" -> Role.FOLLOWER;
@@ -217,7 +220,7 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public Optional<String> snapshotInstalled() {
+    public Optional<String> snapshotInstalledMarker() {
         return Optional.of("applied snapshot");
     }
 
@@ -225,7 +228,7 @@ final class EtcdSystem implements TestedSystem {
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
         return operator(environment)
-                        .answer(node, deadline, EtcdMembers::revision)
+                        .query(node, deadline, EtcdMembers::revision)
                         .isPresent()
                 && apiServer
                         .map(program -> apiServers(program, environment).ready(node, deadline))
@@ -251,16 +254,16 @@ final class EtcdSystem implements TestedSystem {
 
     /** Shortens the API servers' compaction interval, because the default of five minutes is longer than a run. */
     private List<String> apiServerFlags() {
-        return shown.contains(EtcdIssue.COMPACTION) ? List.of("--etcd-compaction-interval=5s") : List.of();
+        return checkedIssues.contains(EtcdIssue.COMPACTION) ? List.of("--etcd-compaction-interval=5s") : List.of();
     }
 
     @Override
-    public synchronized Optional<String> hopeless(Node node) {
-        return apiServers == null ? Optional.empty() : apiServers.hopeless(node);
+    public synchronized Optional<String> fatalError(Node node) {
+        return apiServers == null ? Optional.empty() : apiServers.fatalError(node);
     }
 
     @Override
-    public synchronized List<Checker> conclude() {
+    public synchronized List<Checker> finish() {
         if (apiServers != null) {
             apiServers.close();
         }
@@ -283,7 +286,7 @@ final class EtcdSystem implements TestedSystem {
         return Optional.of(new EtcdSnapshots(
                 operator(environment),
                 roster,
-                EtcdFlags.founders(settings, environment.sites()),
+                EtcdFlags.initialCluster(settings, environment.nodeConfigs()),
                 site -> EtcdFlags.peerUrl(settings, site)));
     }
 
@@ -298,8 +301,8 @@ final class EtcdSystem implements TestedSystem {
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
-        EtcdStore store = new EtcdStore(channel, leases, serializable, shown);
-        PositionedKeyValue keys = new PositionedKeyValue(store);
+        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues);
+        RevisionedKeyValue keys = new RevisionedKeyValue(store);
         List<Object> abilities = new ArrayList<>(List.of(
                 keys,
                 GuardedObjects.in(keys),
@@ -307,29 +310,30 @@ final class EtcdSystem implements TestedSystem {
                 store,
                 leases,
                 new EtcdWatches(channel),
-                new EtcdReplica(channel, address, certificates.map(EtcdCertificates::sockets))));
+                new EtcdReplica(channel, address, certificates.map(EtcdCertificates::socketFactory))));
         if (oldest.atLeast(3, 7)) {
             abilities.add(new RangeStream(channel));
         }
-        return new AbilitySession(channel::close, abilities.toArray());
+        return new CompositeSession(channel::close, abilities.toArray());
     }
 
     @Override
-    public Set<PositionedStore.Extra> extras() {
+    public Set<RevisionedStore.Feature> extras() {
         if (apiServer.isPresent()) {
             return Set.of(
-                    PositionedStore.Extra.PROGRESS); // API servers work around old versions and do their own compaction
+                    RevisionedStore.Feature
+                            .PROGRESS); // API servers work around old versions and do their own compaction
         }
         return Stream.concat(
-                        Stream.of(PositionedStore.Extra.NARROW_FEEDS, PositionedStore.Extra.RANGE_COMPARISONS),
-                        shown.stream().flatMap(issue -> issue.extra().stream()))
+                        Stream.of(RevisionedStore.Feature.FILTERED_WATCHES, RevisionedStore.Feature.RANGE_COMPARISONS),
+                        checkedIssues.stream().flatMap(issue -> issue.extra().stream()))
                 .collect(Collectors.toSet());
     }
 
     @Override
-    public Set<Class<?>> abilities() {
+    public Set<Class<?>> capabilities() {
         if (apiServer.isPresent()) {
-            return ApiServers.ABILITIES;
+            return ApiServers.CAPABILITIES;
         }
         if (settings.get(EtcdSettings.CLIENT) != Client.PINNED) {
             return Set.of(KeyValue.class, Transactions.class);
@@ -341,7 +345,7 @@ final class EtcdSystem implements TestedSystem {
                 Transactions.class,
                 GuardedObjects.class,
                 Locks.class,
-                PositionedStore.class,
+                RevisionedStore.class,
                 Leases.class,
                 Watches.class,
                 Replica.class));
@@ -352,13 +356,13 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public Stores stores(Environment environment, Duration callDeadline) {
+    public SessionFactory sessionFactory(Environment environment, Duration callDeadline) {
         if (apiServer.isPresent()) {
-            return apiServers(apiServer.get(), environment).stores(callDeadline);
+            return apiServers(apiServer.get(), environment).sessionFactory(callDeadline);
         }
         Client client = settings.get(EtcdSettings.CLIENT);
         return client == Client.PINNED
-                ? TestedSystem.super.stores(environment, callDeadline)
+                ? TestedSystem.super.sessionFactory(environment, callDeadline)
                 : ReleasedJetcd.stores(
                         environment.nodes().stream()
                                 .map(environment::clientAddress)
@@ -370,13 +374,14 @@ final class EtcdSystem implements TestedSystem {
     private OperatorClient<PinnedChannel> operator(Environment environment) {
         return operators.computeIfAbsent(
                 environment,
-                where -> new OperatorClient<>(
-                        where,
-                        (node, deadline) -> channel(where.clientAddress(node), deadline),
-                        new EtcdMembers.Reader()));
+                env -> new OperatorClient<>(
+                        env,
+                        (node, deadline) -> channel(env.clientAddress(node), deadline),
+                        new EtcdMembers.ReadQuorumFinder()));
     }
 
     private PinnedChannel channel(InetSocketAddress address, Duration deadline) {
-        return PinnedChannel.open(address, deadline, EtcdErrors::kindOf, certificates.map(EtcdCertificates::clients));
+        return PinnedChannel.open(
+                address, deadline, EtcdErrors::kindOf, certificates.map(EtcdCertificates::clientContext));
     }
 }

@@ -1,9 +1,9 @@
 package io.schism.harness.system.etcd;
 
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Finding;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.Programs;
-import io.schism.harness.environment.docker.image.Recipe;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemType;
@@ -45,7 +45,7 @@ public final class EtcdType implements SystemType {
     }
 
     @Override
-    public Map<String, String> frequentSnapshots() {
+    public Map<String, String> frequentSnapshotSettings() {
         return Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "500", EtcdSettings.CATCH_UP_ENTRIES.name(), "500");
     }
 
@@ -54,7 +54,7 @@ public final class EtcdType implements SystemType {
      * spuriously when a snapshot arrives (etcd #20426).
      */
     @Override
-    public Map<String, String> selfChecks() {
+    public Map<String, String> selfCheckSettings() {
         return Map.of(EtcdSettings.VERIFY.name(), "on", EtcdSettings.CATCH_UP_ENTRIES.name(), "1000000");
     }
 
@@ -105,7 +105,7 @@ public final class EtcdType implements SystemType {
                 - Objects with leases are not tested.
                 - Tested with kube-apiserver 1.34.3, one 30 s run per case: valid under partitions, killed and paused API servers, targeted
                   faults and an upgrade from 3.6 to 3.7; invalid, as expected, under `restore` and `restore:ahead`.
-                """.formatted(EtcdRelease.PUBLISHED);
+                """.formatted(EtcdRelease.OFFICIAL_IMAGE);
     }
 
     @Override
@@ -131,9 +131,9 @@ public final class EtcdType implements SystemType {
 
     /** Allows more time with API servers, which wait up to three seconds for their cache before they query etcd. */
     @Override
-    public Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
+    public Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
         return settings.getOrDefault(EtcdSettings.API_SERVER.name(), "").isEmpty()
-                ? SystemType.super.usualCallTimeout(workload, settings)
+                ? SystemType.super.defaultCallTimeout(workload, settings)
                 : Duration.ofSeconds(5);
     }
 
@@ -141,30 +141,33 @@ public final class EtcdType implements SystemType {
      * Uses more clients for {@code store}: etcd batches concurrent requests, so throughput rises at the same CPU cost.
      */
     @Override
-    public int usualProcesses(Workload workload) {
-        return workload instanceof StoreWorkload ? 4 * workload.usualProcesses() : workload.usualProcesses();
+    public int defaultProcessesPerNode(Workload workload) {
+        return workload instanceof StoreWorkload
+                ? 4 * workload.defaultProcessesPerNode()
+                : workload.defaultProcessesPerNode();
     }
 
     @Override
-    public Set<Class<?>> abilities() {
+    public Set<Class<?>> capabilities() {
         EtcdRelease any = new EtcdRelease(EtcdRelease.PROGRAM, new EtcdVersion(3, 5, "3.5"), Optional.empty());
-        return new EtcdSystem(any, EtcdSettings.of(Map.of()), false).abilities();
+        return new EtcdSystem(any, EtcdSettings.of(Map.of()), false).capabilities();
     }
 
     @Override
-    public List<Finding> findings(Optional<String> program) {
-        List<Finding> findings = new ArrayList<>(SystemType.super.findings(program));
+    public List<DoctorCheck> doctorChecks(Optional<String> program) {
+        List<DoctorCheck> findings = new ArrayList<>(SystemType.super.doctorChecks(program));
         EtcdReleases releases = EtcdReleases.ofThisMachine();
         List<String> versions = releases.versions();
-        findings.add(new Finding(
+        findings.add(new DoctorCheck(
                 "upgrades",
                 !versions.isEmpty(),
                 versions.isEmpty()
-                        ? "no second version of etcd in " + releases.folder() + "; " + EtcdReleases.mend("3.7")
+                        ? "no second version of etcd in " + releases.directory() + "; "
+                                + EtcdReleases.installHint("3.7")
                         : "to and from etcd " + String.join(", ", versions)
                                 + "; .ci/fetch-etcd 3.7 builds more (needs Go)"));
         Optional<Path> apiServer = SearchPath.find(API_SERVER);
-        findings.add(new Finding(
+        findings.add(new DoctorCheck(
                 "api-server",
                 apiServer.isPresent(),
                 apiServer
@@ -186,13 +189,13 @@ public final class EtcdType implements SystemType {
 
     /** Returns the etcd on the PATH and all cached releases, at the paths that the image's launcher expects. */
     @Override
-    public Map<String, Path> forHarnessImage() {
+    public Map<String, Path> harnessImageBinaries() {
         Map<String, Path> programs = new TreeMap<>();
         for (String program : List.of("etcd", "etcdctl", "etcdutl")) {
             SearchPath.find(program).ifPresent(path -> programs.put("/usr/bin/" + program, path));
-            Path folder = EtcdReleases.ofThisMachine().folder();
+            Path directory = EtcdReleases.ofThisMachine().directory();
             for (String version : EtcdReleases.ofThisMachine().versions()) {
-                Path path = folder.resolve(version).resolve(program);
+                Path path = directory.resolve(version).resolve(program);
                 if (Files.isExecutable(path)) {
                     programs.put("/opt/etcd/" + version + "/" + program, path);
                 }
@@ -206,30 +209,30 @@ public final class EtcdType implements SystemType {
      * request it.
      */
     @Override
-    public List<Recipe> images(List<String> programs, Consumer<String> narrator) {
+    public List<ImageSpec> images(List<String> programs, Consumer<String> progress) {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
-        List<Recipe> recipes = new ArrayList<>();
+        List<ImageSpec> specs = new ArrayList<>();
         if (programs.isEmpty()) {
             try {
-                recipes.add(recipe(EtcdRelease.PROGRAM));
+                specs.add(recipe(EtcdRelease.PROGRAM));
             } catch (EnvironmentException e) {
-                narrator.accept("skipping the image for the etcd on the PATH: " + e.getMessage());
+                progress.accept("skipping the image for the etcd on the PATH: " + e.getMessage());
             }
         }
         for (String program : programs.isEmpty() ? releases.versions() : programs) {
-            recipes.add(recipe(releases.program(program)));
+            specs.add(recipe(releases.program(program)));
         }
-        return recipes;
+        return specs;
     }
 
     /** Returns the specification of an image with this binary and the tools in its directory. */
-    static Recipe recipe(String program) {
-        Path etcd = program.contains("/") ? Path.of(program) : Programs.need(program, "etcd-server");
+    static ImageSpec recipe(String program) {
+        Path etcd = program.contains("/") ? Path.of(program) : Programs.require(program, "etcd-server");
         List<Path> programs = new ArrayList<>(List.of(etcd));
         Stream.of("etcdctl", "etcdutl")
                 .map(etcd::resolveSibling)
                 .filter(Files::isExecutable)
                 .forEach(programs::add);
-        return Recipe.ofPrograms("etcd", EtcdVersion.of(etcd.toString()).text(), programs);
+        return ImageSpec.ofPrograms("etcd", EtcdVersion.of(etcd.toString()).text(), programs);
     }
 }

@@ -23,7 +23,7 @@ final class EtcdUpgrades implements UpgradeControl {
     private final OperatorClient<PinnedChannel> operator;
     private final EtcdRoster roster;
     private final EtcdDowngrade downgrade;
-    private final String missing;
+    private final String missingTargetMessage;
     private EtcdRelease old;
     private @Nullable EtcdRelease target;
     private boolean changing;
@@ -34,34 +34,36 @@ final class EtcdUpgrades implements UpgradeControl {
             EtcdRoster roster,
             EtcdRelease old,
             @Nullable EtcdRelease target,
-            String missing) {
+            String missingTargetMessage) {
         this.operator = operator;
         this.roster = roster;
         this.downgrade = new EtcdDowngrade(operator);
         this.old = old;
         this.target = target;
-        this.missing = missing;
+        this.missingTargetMessage = missingTargetMessage;
     }
 
     /**
      * Creates the control and resolves the target release.
      *
-     * @param asked a version, a path, or {@link #NEWEST}
+     * @param selector a version, a path, or {@link #NEWEST}
      */
-    static EtcdUpgrades of(OperatorClient<PinnedChannel> operator, EtcdRoster roster, EtcdRelease old, String asked) {
+    static EtcdUpgrades of(
+            OperatorClient<PinnedChannel> operator, EtcdRoster roster, EtcdRelease old, String selector) {
         try {
             return new EtcdUpgrades(
                     operator,
                     roster,
                     old,
-                    target(old, asked).orElse(null),
+                    target(old, selector).orElse(null),
                     "there is no release to upgrade etcd " + old.version().text() + " to in "
-                            + EtcdReleases.ofThisMachine().folder() + "; "
-                            + EtcdReleases.mend(
+                            + EtcdReleases.ofThisMachine().directory() + "; "
+                            + EtcdReleases.installHint(
                                     old.version().major() + "." + (old.version().minor() + 1))
                             + ", or give --set upgrade-to=PATH");
         } catch (EnvironmentException e) {
-            return new EtcdUpgrades(operator, roster, old, null, "--set upgrade-to=" + asked + ": " + e.getMessage());
+            return new EtcdUpgrades(
+                    operator, roster, old, null, "--set upgrade-to=" + selector + ": " + e.getMessage());
         }
     }
 
@@ -70,29 +72,31 @@ final class EtcdUpgrades implements UpgradeControl {
      *
      * @throws EnvironmentException if an explicitly requested release is missing
      */
-    static Optional<EtcdRelease> target(EtcdRelease old, String asked) {
+    static Optional<EtcdRelease> target(EtcdRelease old, String selector) {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
-        return (asked.equals(NEWEST) ? releases.upgradeOf(old.version()) : Optional.of(releases.program(asked)))
+        return (selector.equals(NEWEST)
+                        ? releases.upgradeTarget(old.version())
+                        : Optional.of(releases.program(selector)))
                 .map(EtcdRelease::of);
     }
 
     @Override
-    public synchronized Optional<String> refusal() {
+    public synchronized Optional<String> unsupportedReason() {
         if (target == null) {
-            return Optional.of(missing);
+            return Optional.of(missingTargetMessage);
         }
-        return obstacle(old.version(), target.version())
+        return incompatibility(old.version(), target.version())
                 .or(
                         () -> operator.environment()
                                 .provisioning()
-                                .map(provisioning -> provisioning.programRefusal(target().program()))
+                                .map(provisioning -> provisioning.binaryUnsupportedReason(target().program()))
                                 .orElse(
                                         Optional.of(
                                                 "this environment cannot start a node with another binary; use --env local or docker")));
     }
 
     /** Returns the reason why a cluster cannot change between these versions, or empty if it can. */
-    static Optional<String> obstacle(EtcdVersion from, EtcdVersion to) {
+    static Optional<String> incompatibility(EtcdVersion from, EtcdVersion to) {
         if (from.text().equals(to.text())) {
             return Optional.of("--set upgrade-to names etcd " + to.text()
                     + ", which is already under test; choose another version");
@@ -118,13 +122,13 @@ final class EtcdUpgrades implements UpgradeControl {
     }
 
     @Override
-    public synchronized boolean backwards() {
+    public synchronized boolean isDowngrade() {
         return target().version().compareTo(old.version()) < 0;
     }
 
     @Override
     public Optional<String> version(Node node) {
-        return operator.answer(node, EtcdMembers::status).map(StatusResponse::getVersion);
+        return operator.query(node, EtcdMembers::status).map(StatusResponse::getVersion);
     }
 
     @Override
@@ -150,10 +154,10 @@ final class EtcdUpgrades implements UpgradeControl {
 
     @Override
     public synchronized void commit() {
-        EtcdRelease reached = target();
-        roster.standard(reached);
-        target = obstacle(reached.version(), old.version()).isEmpty() ? old : reached;
-        old = reached;
+        EtcdRelease installed = target();
+        roster.defaultRelease(installed);
+        target = incompatibility(installed.version(), old.version()).isEmpty() ? old : installed;
+        old = installed;
     }
 
     @Override
@@ -175,7 +179,7 @@ final class EtcdUpgrades implements UpgradeControl {
 
     private EtcdRelease target() {
         if (target == null) {
-            throw new FaultException(missing);
+            throw new FaultException(missingTargetMessage);
         }
         return target;
     }

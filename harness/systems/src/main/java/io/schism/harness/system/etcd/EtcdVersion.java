@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 record EtcdVersion(int major, int minor, String text) implements Comparable<EtcdVersion> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Pattern NAMED = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)(?:-([a-z]+)\\.?(\\d*))?\\S*");
+    private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)(?:-([a-z]+)\\.?(\\d*))?\\S*");
     private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
             .thenComparingInt(EtcdVersion::minor)
             .thenComparingInt(EtcdVersion::patch)
@@ -26,7 +26,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
             .thenComparing(EtcdVersion::stage)
             .thenComparingInt(EtcdVersion::candidate)
             .thenComparing(EtcdVersion::text);
-    private static final Pattern PRINTED = Pattern.compile("etcd Version: ((\\d+)\\.(\\d+)\\S*)");
+    private static final Pattern VERSION_OUTPUT = Pattern.compile("etcd Version: ((\\d+)\\.(\\d+)\\S*)");
 
     /**
      * Runs the binary to read its version.
@@ -34,20 +34,20 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
      * @throws EnvironmentException if the binary is missing or is not etcd
      */
     static EtcdVersion of(String binary) {
-        String printed;
+        String output;
         try {
-            printed = Subprocess.run(TIMEOUT, binary, "--version").output();
+            output = Subprocess.run(TIMEOUT, binary, "--version").output();
         } catch (Subprocess.TimedOutException e) {
             throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
         } catch (IOException e) {
             throw new EnvironmentException(
                     binary + " cannot be run; install etcd (Debian: apt-get install etcd-server) or give --binary", e);
         }
-        return parse(binary, printed);
+        return parse(binary, output);
     }
 
-    static EtcdVersion parse(String binary, String printed) {
-        Matcher matcher = PRINTED.matcher(printed);
+    static EtcdVersion parse(String binary, String output) {
+        Matcher matcher = VERSION_OUTPUT.matcher(output);
         if (!matcher.find()) {
             throw new EnvironmentException(binary + " --version does not print \"etcd Version: …\"; is it etcd?");
         }
@@ -60,8 +60,8 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
     }
 
     /** Parses a full version such as {@code 3.5.16}. Returns empty for any other text. */
-    static Optional<EtcdVersion> named(String text) {
-        Matcher matcher = NAMED.matcher(text);
+    static Optional<EtcdVersion> tryParse(String text) {
+        Matcher matcher = VERSION.matcher(text);
         return matcher.matches()
                 ? Optional.of(
                         new EtcdVersion(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)), text))
@@ -97,7 +97,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
     }
 
     private String part(int group) {
-        Matcher matcher = NAMED.matcher(text);
+        Matcher matcher = VERSION.matcher(text);
         return matcher.matches() && matcher.group(group) != null ? matcher.group(group) : "";
     }
 

@@ -17,19 +17,20 @@ final class EtcdWatches implements Watches {
     @Override
     public Watch watch(String prefix, long fromRevision, boolean withPrevious) {
         return watch(
-                WatchStream.open(channel, Bytes.of(prefix), Bytes.afterPrefix(prefix), fromRevision, withPrevious));
+                GrpcWatchStream.open(channel, Bytes.of(prefix), Bytes.prefixEnd(prefix), fromRevision, withPrevious));
     }
 
     @Override
-    public Watch watchWhileLed(String prefix, long fromRevision) {
-        return watch(WatchStream.openWhileLed(channel, Bytes.of(prefix), Bytes.afterPrefix(prefix), fromRevision));
+    public Watch watchRequiringLeader(String prefix, long fromRevision) {
+        return watch(
+                GrpcWatchStream.openRequiringLeader(channel, Bytes.of(prefix), Bytes.prefixEnd(prefix), fromRevision));
     }
 
-    private static Watch watch(WatchStream stream) {
+    private static Watch watch(GrpcWatchStream stream) {
         return new Watch() {
             @Override
-            public Optional<Batch> next(Duration within) {
-                return stream.next(within)
+            public Optional<Batch> next(Duration timeout) {
+                return stream.next(timeout)
                         .map(message -> new Batch(
                                 message.getHeader().getRevision(),
                                 message.getEventsList().stream()

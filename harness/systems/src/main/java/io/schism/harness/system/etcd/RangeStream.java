@@ -36,23 +36,23 @@ final class RangeStream implements StreamedRanges {
     public Ranges.View stream(String prefix) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(Bytes.of(prefix))
-                .setRangeEnd(Bytes.afterPrefix(prefix))
+                .setRangeEnd(Bytes.prefixEnd(prefix))
                 .build();
-        return joined(channel.collect(METHOD, request).stream()
+        return merge(channel.collect(METHOD, request).stream()
                 .map(ResponseOp::getResponseRange)
                 .toList());
     }
 
     /** Concatenates the chunks. Only the last chunk carries the revision. */
-    static Ranges.View joined(List<RangeResponse> parts) {
-        RangeResponse last = parts.isEmpty() ? RangeResponse.getDefaultInstance() : parts.get(parts.size() - 1);
+    static Ranges.View merge(List<RangeResponse> chunks) {
+        RangeResponse last = chunks.isEmpty() ? RangeResponse.getDefaultInstance() : chunks.get(chunks.size() - 1);
         if (!last.hasHeader()) {
             throw new StoreException(Kind.OTHER, "a streamed range ended without its final chunk", null);
         }
         return new Ranges.View(
                 last.getHeader().getRevision(),
-                parts.stream()
-                        .flatMap(part -> part.getKvsList().stream())
+                chunks.stream()
+                        .flatMap(chunk -> chunk.getKvsList().stream())
                         .map(pair -> new Ranges.Entry(
                                 pair.getKey().toStringUtf8(), pair.getCreateRevision(), Bytes.versioned(pair)))
                         .toList());

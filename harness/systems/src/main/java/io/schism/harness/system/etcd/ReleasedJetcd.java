@@ -1,7 +1,7 @@
 package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
@@ -36,19 +36,19 @@ final class ReleasedJetcd {
     /**
      * Returns a factory for clients that are configured with all members as endpoints.
      *
-     * @param deadline timeout of each call
+     * @param timeout timeout of each call
      * @param retries whether to keep jetcd's default retries
      * @throws EnvironmentException if the jetcd module has not been built
      */
-    static Stores stores(List<InetSocketAddress> members, Duration deadline, boolean retries) {
+    static SessionFactory stores(List<InetSocketAddress> members, Duration timeout, boolean retries) {
         List<String> endpoints = members.stream()
                 .map(member -> "http://" + member.getHostString() + ":" + member.getPort())
                 .toList();
         try {
             return loader().loadClass(ENTRY)
-                    .asSubclass(Stores.class)
+                    .asSubclass(SessionFactory.class)
                     .getConstructor(List.class, Duration.class, boolean.class)
-                    .newInstance(endpoints, deadline, retries);
+                    .newInstance(endpoints, timeout, retries);
         } catch (ReflectiveOperationException e) {
             throw new EnvironmentException("jetcd 0.8.2 cannot be loaded (" + e + "); run mvn -Dquick package", e);
         }
@@ -60,20 +60,21 @@ final class ReleasedJetcd {
         System.setProperty("vertx.disableFileCPResolving", "true");
         System.setProperty("vertx.disableFileCaching", "true");
         NETTY.setLevel(Level.SEVERE);
-        return new URLClassLoader("jetcd-0.8.2", jars().toArray(new URL[0]), new Ports());
+        return new URLClassLoader("jetcd-0.8.2", jars().toArray(new URL[0]), new SharedApiClassLoader());
     }
 
     private static List<URL> jars() {
-        Path built = built();
+        Path buildDirectory = buildDirectory();
         List<URL> jars = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(built.resolve("lib"), "*.jar")) {
-            jars.add(built.resolve("classes").toUri().toURL());
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(buildDirectory.resolve("lib"), "*.jar")) {
+            jars.add(buildDirectory.resolve("classes").toUri().toURL());
             for (Path file : files) {
                 jars.add(file.toUri().toURL());
             }
         } catch (IOException e) {
             throw new EnvironmentException(
-                    "jetcd 0.8.2 is not in " + built + "; run mvn -Dquick package in the project directory", e);
+                    "jetcd 0.8.2 is not in " + buildDirectory + "; run mvn -Dquick package in the project directory",
+                    e);
         }
         return jars;
     }
@@ -81,26 +82,26 @@ final class ReleasedJetcd {
     /**
      * Locates {@code harness/jetcd/target} by searching upwards from this class's own location under {@code harness}.
      */
-    private static Path built() {
+    private static Path buildDirectory() {
         try {
-            Path own = Path.of(ReleasedJetcd.class
+            Path codeLocation = Path.of(ReleasedJetcd.class
                     .getProtectionDomain()
                     .getCodeSource()
                     .getLocation()
                     .toURI());
-            Path folder = own;
-            while (folder.getParent() != null && !Files.isDirectory(folder.resolve("jetcd/target"))) {
-                folder = folder.getParent();
+            Path directory = codeLocation;
+            while (directory.getParent() != null && !Files.isDirectory(directory.resolve("jetcd/target"))) {
+                directory = directory.getParent();
             }
-            return folder.resolve("jetcd/target");
+            return directory.resolve("jetcd/target");
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the location of the harness classes is not a valid URI", e);
         }
     }
 
     /** Parent class loader that exposes only the platform classes and the shared interfaces. */
-    private static final class Ports extends ClassLoader {
-        Ports() {
+    private static final class SharedApiClassLoader extends ClassLoader {
+        SharedApiClassLoader() {
             super("ports", ClassLoader.getPlatformClassLoader());
         }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApiObject {
     /** The etcd key prefix under which API servers store the objects. */
-    static final String KEYS = "/registry/serviceaccounts/default/";
+    static final String KEY_PREFIX = "/registry/serviceaccounts/default/";
     /** The REST path of the objects. */
     static final String PATH = "/api/v1/namespaces/default/serviceaccounts";
 
@@ -32,10 +32,10 @@ final class ApiObject {
 
     /** Returns the object name in an etcd key. */
     static String name(String key) {
-        if (!key.startsWith(KEYS)) {
-            throw new IllegalArgumentException("key (" + key + ") must begin with " + KEYS);
+        if (!key.startsWith(KEY_PREFIX)) {
+            throw new IllegalArgumentException("key (" + key + ") must begin with " + KEY_PREFIX);
         }
-        return key.substring(KEYS.length());
+        return key.substring(KEY_PREFIX.length());
     }
 
     /**
@@ -43,7 +43,7 @@ final class ApiObject {
      *
      * @param expected the revision of the object to replace, or 0 to create one
      */
-    static String written(String key, String value, long expected) {
+    static String writeBody(String key, String value, long expected) {
         Map<String, Object> metadata = new TreeMap<>(Map.of("name", name(key), "annotations", Map.of(VALUE, value)));
         if (expected != 0) {
             metadata.put("resourceVersion", Long.toString(expected));
@@ -52,13 +52,13 @@ final class ApiObject {
     }
 
     /** Returns the JSON body that deletes an object only if it was last written at this revision. */
-    static String deletion(long expected) {
+    static String deleteBody(long expected) {
         return Json.line(Map.of("preconditions", Map.of("resourceVersion", Long.toString(expected))));
     }
 
     /** Returns the object's etcd key. */
     static String key(Map<?, ?> object) {
-        return KEYS + metadata(object).get("name");
+        return KEY_PREFIX + metadata(object).get("name");
     }
 
     /** Returns the object's value and mod_revision. The version is 0, because API servers do not report it. */
@@ -85,7 +85,7 @@ final class ApiObject {
      *
      * @throws StoreException if the line is truncated or reports that the watch has ended
      */
-    static Batch told(String line) {
+    static Batch parseWatchLine(String line) {
         Map<String, @Nullable Object> message;
         try {
             message = Json.object(line);

@@ -4,7 +4,7 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.environment.process.LineProcess;
 import io.schism.harness.environment.process.Shell;
-import io.schism.harness.system.AbilitySession;
+import io.schism.harness.system.CompositeSession;
 import io.schism.harness.system.channel.CertificateAuthority;
 import io.schism.harness.system.channel.CertificateAuthority.Identity;
 import io.schism.workloads.client.Session;
@@ -31,10 +31,10 @@ import java.util.stream.Stream;
  */
 final class ApiServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final String ENDED = "the API server exited";
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    private static final String EXIT_MARKER = "the API server exited";
     /** Number of exits before the first successful readiness check after which the server is considered broken. */
-    private static final int TRIES = 3;
+    private static final int MAX_EXITS = 3;
     /**
      * Supervises the server. The shell leads a process group, so the last line kills the shell, the loop and the
      * server.
@@ -52,7 +52,7 @@ final class ApiServer implements AutoCloseable {
             while read -r line; do :; done
             rm -rf "$dir"
             kill -KILL 0
-            """.formatted(ENDED);
+            """.formatted(EXIT_MARKER);
 
     private final LineProcess process;
     private final Path log;
@@ -60,7 +60,7 @@ final class ApiServer implements AutoCloseable {
     private final URI address;
     private final HttpClient http;
     private final String token = UUID.randomUUID().toString();
-    private volatile boolean answered;
+    private volatile boolean wasReady;
 
     /**
      * Starts the server.
@@ -73,7 +73,7 @@ final class ApiServer implements AutoCloseable {
     ApiServer(Path program, InetSocketAddress member, Path log, List<String> flags) {
         this.log = log;
         Shell shell = Shell.ofThisMachine();
-        if (!shell.groups()) {
+        if (!shell.usesProcessGroups()) {
             throw new EnvironmentException("API servers need setsid (Debian: apt-get install util-linux)");
         }
         CertificateAuthority authority = CertificateAuthority.create();
@@ -87,21 +87,21 @@ final class ApiServer implements AutoCloseable {
                     .sslContext(authority.context(Optional.empty()))
                     .build();
             Files.createDirectories(log.getParent());
-            Path folder = ScratchFiles.folder("api"); // accessible only to its owner
-            this.pidFile = folder.resolve("pid");
-            String certificate = Files.writeString(folder.resolve("server.pem"), identity.certificatePem())
+            Path directory = ScratchFiles.directory("api"); // accessible only to its owner
+            this.pidFile = directory.resolve("pid");
+            String certificate = Files.writeString(directory.resolve("server.pem"), identity.certificatePem())
                     .toString();
-            String key = Files.writeString(folder.resolve("key.pem"), identity.keyPem())
+            String key = Files.writeString(directory.resolve("key.pem"), identity.keyPem())
                     .toString();
-            Path tokens = Files.writeString(folder.resolve("tokens.csv"), token + ",schism,1,\"system:masters\"\n");
+            Path tokens = Files.writeString(directory.resolve("tokens.csv"), token + ",schism,1,\"system:masters\"\n");
             List<String> command = new ArrayList<>(
-                    List.of("schism-api-server", folder.toString(), log.toString(), program.toString()));
+                    List.of("schism-api-server", directory.toString(), log.toString(), program.toString()));
             command.addAll(List.of(
                     "--etcd-servers=http://" + member.getAddress().getHostAddress() + ":" + member.getPort(),
                     "--bind-address=" + HOST,
                     "--advertise-address=" + HOST,
                     "--secure-port=" + port,
-                    "--cert-dir=" + folder,
+                    "--cert-dir=" + directory,
                     "--tls-cert-file=" + certificate,
                     "--tls-private-key-file=" + key,
                     "--token-auth-file=" + tokens,
@@ -129,10 +129,10 @@ final class ApiServer implements AutoCloseable {
     }
 
     /** Returns whether {@code /readyz} succeeds, which requires a working etcd. */
-    boolean ready(Duration deadline) {
+    boolean ready(Duration timeout) {
         try {
-            boolean ready = calls(deadline).call("GET", "/readyz", "").status() == 200;
-            answered |= ready;
+            boolean ready = client(timeout).call("GET", "/readyz", "").status() == 200;
+            wasReady |= ready;
             return ready;
         } catch (StoreException e) {
             return false;
@@ -140,12 +140,12 @@ final class ApiServer implements AutoCloseable {
     }
 
     /** Returns a one-line reason if the server will never become ready, otherwise empty. */
-    Optional<String> hopeless() {
-        if (answered) {
+    Optional<String> fatalError() {
+        if (wasReady) {
             return Optional.empty();
         }
         try (Stream<String> lines = Files.lines(log)) {
-            return lines.filter(line -> line.startsWith(ENDED)).count() < TRIES
+            return lines.filter(line -> line.startsWith(EXIT_MARKER)).count() < MAX_EXITS
                     ? Optional.empty()
                     : Optional.of("the API server keeps exiting; see " + log);
         } catch (IOException e) {
@@ -164,16 +164,16 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    Session session(Duration deadline) {
-        return new AbilitySession(() -> {}, new ApiSession(calls(deadline)));
+    Session session(Duration timeout) {
+        return new CompositeSession(() -> {}, new ApiSession(client(timeout)));
     }
 
-    private ApiCalls calls(Duration deadline) {
-        return new ApiCalls(http, address, token, deadline);
+    private ApiClient client(Duration timeout) {
+        return new ApiClient(http, address, token, timeout);
     }
 
     @Override
     public void close() {
-        process.end(PATIENCE);
+        process.stop(STOP_TIMEOUT);
     }
 }

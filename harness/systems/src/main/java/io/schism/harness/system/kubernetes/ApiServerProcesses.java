@@ -15,15 +15,15 @@ import java.util.function.Supplier;
 /**
  * Sends signals to API servers. Never signals a process that the harness did not start. Thread-safe.
  *
- * @param wanted whether the run uses API servers
+ * @param enabled whether the run uses API servers
  * @param servers supplies the servers; empty until they are started
  */
-public record ApiServerProcesses(boolean wanted, Supplier<Optional<ApiServers>> servers) implements ApiServerControl {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+public record ApiServerProcesses(boolean enabled, Supplier<Optional<ApiServers>> servers) implements ApiServerControl {
+    private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public Optional<String> refusal() {
-        return wanted
+    public Optional<String> unsupportedReason() {
+        return enabled
                 ? Optional.empty()
                 : Optional.of("this run has no API servers; use --workload kubernetes --set api-server=PATH");
     }
@@ -44,7 +44,7 @@ public record ApiServerProcesses(boolean wanted, Supplier<Optional<ApiServers>> 
 
     @Override
     public void signal(long pid, Signal signal) {
-        if (ProcessHandle.current().descendants().noneMatch(ours -> ours.pid() == pid)) {
+        if (ProcessHandle.current().descendants().noneMatch(descendant -> descendant.pid() == pid)) {
             return;
         }
         try {
@@ -52,13 +52,16 @@ public record ApiServerProcesses(boolean wanted, Supplier<Optional<ApiServers>> 
         } catch (IOException e) {
             throw new FaultException("cannot send SIG" + signal + " to an API server (" + e.getMessage() + ")", e);
         }
-        State effect =
+        State expectedState =
                 switch (signal) {
                     case KILL -> State.DEAD;
                     case STOP -> State.PAUSED;
                     case CONT -> State.RUNNING;
                 };
         Polling.until(
-                state -> state == effect || state == State.DEAD, () -> state(pid), Duration.ofMillis(5), PATIENCE);
+                state -> state == expectedState || state == State.DEAD,
+                () -> state(pid),
+                Duration.ofMillis(5),
+                SIGNAL_TIMEOUT);
     }
 }

@@ -4,11 +4,11 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.environment.process.Subprocess;
-import io.schism.harness.system.PinnedStores;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.GuardedObjects;
 import io.schism.workloads.client.Pages;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StreamedRanges;
 import io.schism.workloads.client.Watches;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import java.util.Set;
  */
 public final class ApiServers implements AutoCloseable {
     /** The capabilities of API server sessions. */
-    public static final Set<Class<?>> ABILITIES =
+    public static final Set<Class<?>> CAPABILITIES =
             Set.of(GuardedObjects.class, Pages.class, StreamedRanges.class, Watches.class);
 
     private final Map<Node, ApiServer> servers = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ public final class ApiServers implements AutoCloseable {
      * @throws EnvironmentException if it does not exist
      */
     public static Path find(String program) {
-        return SearchPath.named(program)
+        return SearchPath.resolve(program)
                 .map(Path::toAbsolutePath)
                 .orElseThrow(() -> new EnvironmentException(
                         "cannot find " + program + "; download kube-apiserver from a Kubernetes release"));
@@ -71,11 +71,11 @@ public final class ApiServers implements AutoCloseable {
      */
     public static String version(Path program) {
         try {
-            String said = Subprocess.run(Duration.ofSeconds(30), program.toString(), "--version")
+            String output = Subprocess.run(Duration.ofSeconds(30), program.toString(), "--version")
                     .output()
                     .strip();
-            if (said.matches("Kubernetes v\\S+")) {
-                return said;
+            if (output.matches("Kubernetes v\\S+")) {
+                return output;
             }
         } catch (IOException e) {
             throw new EnvironmentException("cannot run " + program + " (" + e.getMessage() + ")", e);
@@ -85,14 +85,14 @@ public final class ApiServers implements AutoCloseable {
     }
 
     /** Returns whether this node's API server is ready. True for nodes added later, which have none. */
-    public boolean ready(Node node, Duration deadline) {
+    public boolean ready(Node node, Duration timeout) {
         ApiServer server = servers.get(node);
-        return server == null || server.ready(deadline);
+        return server == null || server.ready(timeout);
     }
 
     /** Returns a one-line reason if this node's API server will never become ready, otherwise empty. */
-    public Optional<String> hopeless(Node node) {
-        return Optional.ofNullable(servers.get(node)).flatMap(ApiServer::hopeless);
+    public Optional<String> fatalError(Node node) {
+        return Optional.ofNullable(servers.get(node)).flatMap(ApiServer::fatalError);
     }
 
     Optional<Long> pid(Node node) {
@@ -100,8 +100,8 @@ public final class ApiServers implements AutoCloseable {
     }
 
     /** Returns a factory for sessions that are each pinned to one server. */
-    public Stores stores(Duration callDeadline) {
-        return new PinnedStores<>(List.copyOf(servers.values()), server -> server.session(callDeadline));
+    public SessionFactory sessionFactory(Duration callTimeout) {
+        return new PinnedSessionFactory<>(List.copyOf(servers.values()), server -> server.session(callTimeout));
     }
 
     /** Stops all servers and removes their files. */

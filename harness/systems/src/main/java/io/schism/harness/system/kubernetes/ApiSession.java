@@ -1,6 +1,6 @@
 package io.schism.harness.system.kubernetes;
 
-import io.schism.harness.system.kubernetes.ApiCalls.Answer;
+import io.schism.harness.system.kubernetes.ApiClient.Response;
 import io.schism.workloads.client.GuardedObjects;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Pages;
@@ -21,46 +21,46 @@ final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;
 
-    private final ApiCalls calls;
+    private final ApiClient client;
     /** The server's {@code continue} token for the most recent list; empty after the last page. */
-    private String rest = "";
+    private String continueToken = "";
 
-    ApiSession(ApiCalls calls) {
-        this.calls = calls;
+    ApiSession(ApiClient client) {
+        this.client = client;
     }
 
     @Override
-    public Attempt create(String key, String value, long lease) {
+    public WriteResult create(String key, String value, long lease) {
         if (lease != 0) {
             throw new IllegalArgumentException("API servers do not support leases on objects");
         }
-        Answer answer = calls.call("POST", ApiObject.PATH, ApiObject.written(key, value, 0));
-        return answer.status() == CONFLICT
-                ? Attempt.refused(Optional.empty())
-                : Attempt.done(ApiObject.revision(answer.object()));
+        Response response = client.call("POST", ApiObject.PATH, ApiObject.writeBody(key, value, 0));
+        return response.status() == CONFLICT
+                ? WriteResult.rejected(Optional.empty())
+                : WriteResult.applied(ApiObject.revision(response.object()));
     }
 
     @Override
-    public Attempt update(String key, String value, long expected) {
-        return guarded(key, calls.call("PUT", path(key), ApiObject.written(key, value, expected)));
+    public WriteResult update(String key, String value, long expected) {
+        return toAttempt(key, client.call("PUT", path(key), ApiObject.writeBody(key, value, expected)));
     }
 
     @Override
-    public Attempt delete(String key, long expected) {
-        return guarded(key, calls.call("DELETE", path(key), ApiObject.deletion(expected)));
+    public WriteResult delete(String key, long expected) {
+        return toAttempt(key, client.call("DELETE", path(key), ApiObject.deleteBody(expected)));
     }
 
-    private Attempt guarded(String key, Answer answer) {
-        return switch (answer.status()) {
-            case CONFLICT -> Attempt.refused(StoreException.harmless(() -> read(key)));
-            case NOT_FOUND -> Attempt.refused(Optional.empty());
-            default -> Attempt.done(ApiObject.revision(answer.object()));
+    private WriteResult toAttempt(String key, Response response) {
+        return switch (response.status()) {
+            case CONFLICT -> WriteResult.rejected(StoreException.beforeWrite(() -> read(key)));
+            case NOT_FOUND -> WriteResult.rejected(Optional.empty());
+            default -> WriteResult.applied(ApiObject.revision(response.object()));
         };
     }
 
     private Optional<Versioned> read(String key) {
-        Answer answer = calls.call("GET", path(key), "");
-        return answer.status() == NOT_FOUND ? Optional.empty() : Optional.of(ApiObject.versioned(answer.object()));
+        Response response = client.call("GET", path(key), "");
+        return response.status() == NOT_FOUND ? Optional.empty() : Optional.of(ApiObject.versioned(response.object()));
     }
 
     private static String path(String key) {
@@ -68,16 +68,18 @@ final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches
     }
 
     @Override
-    public long newest(String prefix) {
+    public long currentRevision(String prefix) {
         return ApiObject.revision(
-                calls.call("GET", ApiObject.PATH + "?limit=1", "").object());
+                client.call("GET", ApiObject.PATH + "?limit=1", "").object());
     }
 
     /** Ignores {@code revision}: the {@code continue} token pins later pages to the revision of the first. */
     @Override
     public Page page(String prefix, String after, int limit, long revision) {
-        String further = after.isEmpty() ? "" : "&continue=" + URLEncoder.encode(rest, StandardCharsets.UTF_8);
-        Map<String, @Nullable Object> list = calls.call("GET", ApiObject.PATH + "?limit=" + limit + further, "")
+        String continueParameter =
+                after.isEmpty() ? "" : "&continue=" + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
+        Map<String, @Nullable Object> list = client.call(
+                        "GET", ApiObject.PATH + "?limit=" + limit + continueParameter, "")
                 .object();
         List<Ranges.Entry> entries = new ArrayList<>();
         if (list.get("items") instanceof List<?> items) {
@@ -86,17 +88,17 @@ final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches
                 entries.add(new Ranges.Entry(ApiObject.key(object), 0, ApiObject.versioned(object)));
             }
         }
-        rest = ApiObject.metadata(list).get("continue") instanceof String token ? token : "";
-        return new Page(new Ranges.View(ApiObject.revision(list), entries), !rest.isEmpty());
+        continueToken = ApiObject.metadata(list).get("continue") instanceof String token ? token : "";
+        return new Page(new Ranges.View(ApiObject.revision(list), entries), !continueToken.isEmpty());
     }
 
     @Override
     public Ranges.View stream(String prefix) {
-        return ApiWatch.list(calls);
+        return ApiWatch.list(client);
     }
 
     @Override
     public Watch watch(String prefix, long fromRevision, boolean withPrevious) {
-        return new ApiWatch(calls, fromRevision - 1);
+        return new ApiWatch(client, fromRevision - 1);
     }
 }

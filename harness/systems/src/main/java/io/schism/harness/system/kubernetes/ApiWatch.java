@@ -23,31 +23,31 @@ import org.jspecify.annotations.Nullable;
  * before the timeout, so a short timeout yields many bookmarks.
  */
 final class ApiWatch implements Watches.Watch {
-    private static final int SECONDS = 3;
+    private static final int WATCH_TIMEOUT_SECONDS = 3;
 
-    private final ApiCalls calls;
+    private final ApiClient client;
     /** All events up to this revision have been delivered. */
     private long revision;
 
-    private volatile Part part;
+    private volatile Segment segment;
 
-    ApiWatch(ApiCalls calls, long revision) {
-        this.calls = calls;
+    ApiWatch(ApiClient client, long revision) {
+        this.client = client;
         this.revision = revision;
-        this.part = new Part(calls, after(revision));
+        this.segment = new Segment(client, after(revision));
     }
 
     @Override
-    public Optional<Batch> next(Duration within) {
-        Part current = part;
-        String line = current.next(within);
+    public Optional<Batch> next(Duration timeout) {
+        Segment current = segment;
+        String line = current.next(timeout);
         if (line != null) {
-            Batch batch = ApiObject.told(line);
+            Batch batch = ApiObject.parseWatchLine(line);
             revision = Math.max(revision, batch.revision());
             return Optional.of(batch);
         }
         if (current.ended) {
-            part = new Part(calls, after(revision));
+            segment = new Segment(client, after(revision));
         }
         return Optional.empty();
     }
@@ -60,17 +60,17 @@ final class ApiWatch implements Watches.Watch {
      * Performs a streaming list. The server sends all objects, then concurrent changes, and then a bookmark that marks
      * the list as complete at its revision.
      */
-    static Ranges.View list(ApiCalls calls) {
-        Part part = new Part(calls, "sendInitialEvents=true&resourceVersionMatch=NotOlderThan");
+    static Ranges.View list(ApiClient client) {
+        Segment segment = new Segment(client, "sendInitialEvents=true&resourceVersionMatch=NotOlderThan");
         Map<String, Ranges.Entry> objects = new TreeMap<>();
         try {
-            long end = System.nanoTime() + calls.deadline().toNanos();
+            long end = System.nanoTime() + client.timeout().toNanos();
             for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-                String line = part.next(Duration.ofNanos(left));
+                String line = segment.next(Duration.ofNanos(left));
                 if (line == null) {
                     break;
                 }
-                Batch batch = ApiObject.told(line);
+                Batch batch = ApiObject.parseWatchLine(line);
                 if (batch.progress()) {
                     return new Ranges.View(batch.revision(), List.copyOf(objects.values()));
                 }
@@ -83,10 +83,10 @@ final class ApiWatch implements Watches.Watch {
             }
             throw new StoreException(
                     Kind.TIMEOUT,
-                    "the list did not complete within " + calls.deadline().toMillis() + " ms",
+                    "the list did not complete within " + client.timeout().toMillis() + " ms",
                     null);
         } finally {
-            part.answer.cancel(true);
+            segment.response.cancel(true);
         }
     }
 
@@ -96,26 +96,30 @@ final class ApiWatch implements Watches.Watch {
 
     @Override
     public void close() {
-        part.answer.cancel(true);
+        segment.response.cancel(true);
     }
 
     /** One HTTP watch request and the lines received from it. */
-    private static final class Part implements Flow.Subscriber<String> {
+    private static final class Segment implements Flow.Subscriber<String> {
         private static final String END = "";
 
         private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        private final CompletableFuture<?> answer;
-        private final long latest;
-        private volatile @Nullable Throwable broken;
+        private final CompletableFuture<?> response;
+        private final long deadlineNanos;
+        private volatile @Nullable Throwable error;
         private boolean ended;
 
         /** Starts the request; {@code from} holds the query parameters that select the starting point. */
-        Part(ApiCalls calls, String from) {
-            latest = System.nanoTime()
-                    + Duration.ofSeconds(SECONDS).plus(calls.deadline()).toNanos();
-            answer = calls.stream(
-                    ApiObject.PATH + "?watch=1&allowWatchBookmarks=true&timeoutSeconds=" + SECONDS + "&" + from, this);
-            var unused = answer.whenComplete((none, failure) -> {
+        Segment(ApiClient client, String from) {
+            deadlineNanos = System.nanoTime()
+                    + Duration.ofSeconds(WATCH_TIMEOUT_SECONDS)
+                            .plus(client.timeout())
+                            .toNanos();
+            response = client.stream(
+                    ApiObject.PATH + "?watch=1&allowWatchBookmarks=true&timeoutSeconds=" + WATCH_TIMEOUT_SECONDS + "&"
+                            + from,
+                    this);
+            var unused = response.whenComplete((none, failure) -> {
                 if (failure != null) {
                     onError(failure);
                 }
@@ -127,15 +131,15 @@ final class ApiWatch implements Watches.Watch {
          *
          * @throws StoreException if the watch fails or outlives its server-side timeout
          */
-        @Nullable String next(Duration within) {
+        @Nullable String next(Duration timeout) {
             String line;
             try {
-                line = lines.poll(within.toNanos(), TimeUnit.NANOSECONDS);
+                line = lines.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return null;
             }
-            if (line == null && System.nanoTime() > latest) {
+            if (line == null && System.nanoTime() > deadlineNanos) {
                 throw new StoreException(
                         Kind.TIMEOUT, "the watch received no data and outlived its server-side timeout", null);
             }
@@ -143,9 +147,9 @@ final class ApiWatch implements Watches.Watch {
                 return line;
             }
             ended = true;
-            Throwable cause = broken;
+            Throwable cause = error;
             if (cause != null) {
-                throw ApiCalls.broken(cause.getCause() == null ? cause : cause.getCause());
+                throw ApiClient.connectionError(cause.getCause() == null ? cause : cause.getCause());
             }
             return null;
         }
@@ -164,7 +168,7 @@ final class ApiWatch implements Watches.Watch {
 
         @Override
         public void onError(Throwable failure) {
-            broken = failure;
+            error = failure;
             lines.add(END);
         }
 

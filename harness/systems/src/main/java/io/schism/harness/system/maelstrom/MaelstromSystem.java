@@ -3,10 +3,10 @@ package io.schism.harness.system.maelstrom;
 import io.schism.checkers.Checker;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Launch;
-import io.schism.harness.environment.Site;
-import io.schism.harness.system.AbilitySession;
-import io.schism.harness.system.PinnedStores;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.system.CompositeSession;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.TestedSystem;
@@ -16,13 +16,13 @@ import io.schism.harness.system.maelstrom.bus.MessageBus;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.harness.system.maelstrom.bus.NodeStreams;
 import io.schism.harness.system.maelstrom.service.Services;
-import io.schism.harness.system.maelstrom.workload.ProtocolWorkloads;
+import io.schism.harness.system.maelstrom.workload.MaelstromWorkloads;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Stores;
+import io.schism.workloads.client.SessionFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,20 +45,20 @@ final class MaelstromSystem implements TestedSystem {
     private final MessageBus bus;
     private final Map<Node, NodeStreams> running = new ConcurrentHashMap<>();
     /** Number of messages that each node had sent at the previous call to {@link #leader}. */
-    private Map<Node, Long> sent = Map.of();
+    private Map<Node, Long> previousSentCounts = Map.of();
 
     MaelstromSystem(Settings settings, SystemOptions options) {
         this.settings = settings;
         this.options = options;
         this.bus = new MessageBus(
                 new Latency(settings.get(MaelstromType.LATENCY), settings.get(MaelstromType.DISTRIBUTION)),
-                options.narrator(),
-                shown(settings.get(MaelstromType.LOG_SENT), "sent", options),
-                shown(settings.get(MaelstromType.LOG_RECEIVED), "received", options));
+                options.progress(),
+                messageLogger(settings.get(MaelstromType.LOG_SENT), "sent", options),
+                messageLogger(settings.get(MaelstromType.LOG_RECEIVED), "received", options));
     }
 
-    private static Consumer<Envelope> shown(boolean wanted, String what, SystemOptions options) {
-        return wanted ? message -> options.narrator().accept(what + " " + message.line()) : message -> {};
+    private static Consumer<Envelope> messageLogger(boolean enabled, String verb, SystemOptions options) {
+        return enabled ? message -> options.progress().accept(verb + " " + message.line()) : message -> {};
     }
 
     @Override
@@ -87,8 +87,8 @@ final class MaelstromSystem implements TestedSystem {
                         "--system maelstrom needs a program to test; specify one, e.g. --binary ./my_node.py"));
         Path file = Path.of(program);
         if (program.contains("/") && Files.isRegularFile(file)) {
-            Scripts.refusal(file).ifPresent(why -> {
-                throw new IllegalArgumentException(why);
+            Scripts.launchError(file).ifPresent(reason -> {
+                throw new IllegalArgumentException(reason);
             });
         }
         try {
@@ -96,19 +96,19 @@ final class MaelstromSystem implements TestedSystem {
         } catch (IOException e) {
             throw new EnvironmentException("cannot write messages.jsonl: " + e.getMessage(), e);
         }
-        Services.join(bus);
+        Services.register(bus);
     }
 
     @Override
-    public Launch launch(Site site, List<Site> all) {
+    public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         List<String> command = new ArrayList<>(List.of(program().orElseThrow()));
         command.addAll(arguments());
         if (!settings.get(MaelstromType.KEEP_DISK)) {
-            empty(Path.of(site.dataDirectory()));
+            clearDirectory(Path.of(site.dataDirectory()));
         }
-        List<Node> nodes = all.stream().map(Site::node).toList();
+        List<Node> nodes = all.stream().map(NodeConfig::node).toList();
         bus.nodes(nodes);
-        return new Launch(
+        return new LaunchSpec(
                 command,
                 Map.of("SCHISM_DATA", site.dataDirectory()),
                 List.of(),
@@ -119,7 +119,7 @@ final class MaelstromSystem implements TestedSystem {
         return options.program().map(name -> Scripts.resolve(name, Path.of(".")));
     }
 
-    private static void empty(Path directory) {
+    private static void clearDirectory(Path directory) {
         try {
             DirectoryTree.remove(directory);
             Files.createDirectories(directory);
@@ -136,14 +136,14 @@ final class MaelstromSystem implements TestedSystem {
         return text.isBlank() ? List.of() : List.of(text.split(text.contains("\n") ? "\n" : "\\s+"));
     }
 
-    private NodeStreams streams(Site site, Process process, List<Node> nodes) {
+    private NodeStreams streams(NodeConfig site, Process process, List<Node> nodes) {
         List<String> names = nodes.stream().map(Node::name).toList();
-        Map<String, Map<String, ?>> introduction = new LinkedHashMap<>();
-        introduction.put("init", Map.of("node_id", site.node().name(), "node_ids", names));
-        if (options.workload().equals(ProtocolWorkloads.BROADCAST)) {
-            introduction.put(
+        Map<String, Map<String, ?>> handshake = new LinkedHashMap<>();
+        handshake.put("init", Map.of("node_id", site.node().name(), "node_ids", names));
+        if (options.workload().equals(MaelstromWorkloads.BROADCAST)) {
+            handshake.put(
                     "topology",
-                    Map.of("topology", settings.get(MaelstromType.TOPOLOGY).of(names)));
+                    Map.of("topology", settings.get(MaelstromType.TOPOLOGY).neighbours(names)));
         }
         return new NodeStreams(
                 site.node().name(),
@@ -151,9 +151,9 @@ final class MaelstromSystem implements TestedSystem {
                 bus,
                 Path.of(site.logDirectory()).resolve("output.log"),
                 settings.get(MaelstromType.LOG_STDERR)
-                        ? line -> options.narrator().accept(site.node() + ": " + line)
+                        ? line -> options.progress().accept(site.node() + ": " + line)
                         : line -> {},
-                introduction);
+                handshake);
     }
 
     @Override
@@ -167,12 +167,13 @@ final class MaelstromSystem implements TestedSystem {
      */
     @Override
     public synchronized Optional<Node> leader(Environment environment, Duration deadline) {
-        Map<Node, Long> now = new HashMap<>();
-        environment.nodes().forEach(node -> now.put(node, bus.sentBy(node)));
+        Map<Node, Long> sentCounts = new HashMap<>();
+        environment.nodes().forEach(node -> sentCounts.put(node, bus.sentBy(node)));
         Optional<Node> busiest = environment.nodes().stream()
                 .filter(node -> healthy(environment, node, deadline))
-                .max(Comparator.comparingLong(node -> now.getOrDefault(node, 0L) - sent.getOrDefault(node, 0L)));
-        sent = now;
+                .max(Comparator.comparingLong(
+                        node -> sentCounts.getOrDefault(node, 0L) - previousSentCounts.getOrDefault(node, 0L)));
+        previousSentCounts = sentCounts;
         return busiest;
     }
 
@@ -183,9 +184,9 @@ final class MaelstromSystem implements TestedSystem {
     }
 
     @Override
-    public Optional<String> hopeless(Node node) {
+    public Optional<String> fatalError(Node node) {
         NodeStreams streams = running.get(node);
-        return streams == null ? Optional.empty() : streams.hopeless();
+        return streams == null ? Optional.empty() : streams.fatalError();
     }
 
     @Override
@@ -194,30 +195,31 @@ final class MaelstromSystem implements TestedSystem {
     }
 
     @Override
-    public Set<Class<?>> abilities() {
+    public Set<Class<?>> capabilities() {
         return Set.of(NodeClient.class);
     }
 
     private Session session(String node, Duration deadline) {
         NodeClient client = new NodeClient(bus, node, deadline);
-        return new AbilitySession(client::close, client);
+        return new CompositeSession(client::close, client);
     }
 
     @Override
-    public Stores stores(Environment environment, Duration callDeadline) {
-        return new PinnedStores<>(environment.nodes(), node -> session(node.name(), callDeadline));
+    public SessionFactory sessionFactory(Environment environment, Duration callDeadline) {
+        return new PinnedSessionFactory<>(environment.nodes(), node -> session(node.name(), callDeadline));
     }
 
     @Override
-    public void historyBegins(long nanos) {
+    public void onHistoryStart(long nanos) {
         bus.historyBegins(nanos);
     }
 
     @Override
-    public List<Checker> conclude() {
+    public List<Checker> finish() {
         bus.close();
         return List.of(
-                new ProtocolChecker(bus.mistakes().all(), bus.betweenNodes(), bus.lost(), bus.silentNodes()),
-                new SuccessShare(settings.get(MaelstromType.AVAILABILITY), bus.cutOff()));
+                new ProtocolChecker(
+                        bus.violations().all(), bus.interNodeMessages(), bus.lost(), bus.unresponsiveNodes()),
+                new SuccessRateChecker(settings.get(MaelstromType.AVAILABILITY), bus.blockedRequests()));
     }
 }

@@ -1,13 +1,13 @@
 package io.schism.harness.system.maelstrom;
 
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.harness.environment.Finding;
+import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.harness.system.maelstrom.bus.Latency.Distribution;
-import io.schism.harness.system.maelstrom.workload.ProtocolWorkloads;
+import io.schism.harness.system.maelstrom.workload.MaelstromWorkloads;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
@@ -32,14 +32,14 @@ public final class MaelstromType implements SystemType {
             "comma-separated consistency models to check in transactional workloads, e.g. `read-committed`");
     static final Parameter<Double> AVAILABILITY = Parameter.number(
                     "availability", "0", "minimum percentage of requests that must succeed, even during faults")
-            .in("0 to 100", share -> share >= 0 && share <= 100);
+            .restrict("0 to 100", share -> share >= 0 && share <= 100);
     static final Parameter<Boolean> KEEP_DISK =
             Parameter.onOff("keep-disk", true, "keep the contents of `$SCHISM_DATA` when a killed node restarts");
-    static final Parameter<Long> LONGEST =
+    static final Parameter<Long> MAX_TXN_LENGTH =
             Parameter.number("max-txn-length", 4, 1, 100, "maximum number of reads and writes per transaction");
-    static final Parameter<Long> KEYS =
+    static final Parameter<Long> KEY_COUNT =
             Parameter.number("key-count", 6, 1, 1_000, "number of keys that transactions use at a time");
-    static final Parameter<Long> WRITES = Parameter.number(
+    static final Parameter<Long> MAX_WRITES_PER_KEY = Parameter.number(
             "max-writes-per-key", 64, 1, 100_000, "number of writes after which transactions move to a new key");
     static final Parameter<Boolean> LOG_SENT =
             Parameter.onOff("log-net-send", false, "log every message when it is sent");
@@ -70,9 +70,9 @@ public final class MaelstromType implements SystemType {
                 TOPOLOGY,
                 CONSISTENCY,
                 AVAILABILITY,
-                LONGEST,
-                KEYS,
-                WRITES,
+                MAX_TXN_LENGTH,
+                KEY_COUNT,
+                MAX_WRITES_PER_KEY,
                 KEEP_DISK,
                 LOG_STDERR,
                 LOG_SENT,
@@ -82,52 +82,52 @@ public final class MaelstromType implements SystemType {
 
     @Override
     public List<SessionWorkload> workloads() {
-        return ProtocolWorkloads.all();
+        return MaelstromWorkloads.all();
     }
 
     /** Returns 0, because Maelstrom numbers its nodes n0, n1, …, and programs rely on that. */
     @Override
-    public int firstNode() {
+    public int firstNodeNumber() {
         return 0;
     }
 
     /** Returns {@code none}, because learners expect to get their program working before they add faults. */
     @Override
-    public String usualFaults() {
+    public String defaultFaults() {
         return "none";
     }
 
     @Override
     public TransactionShape transactions(Map<String, String> settings) {
-        Settings given = Settings.of(settings(), settings);
+        Settings parsed = Settings.of(settings(), settings);
         return new TransactionShape(
-                given.get(LONGEST).intValue(),
-                given.get(KEYS).intValue(),
-                given.get(WRITES).intValue());
+                parsed.get(MAX_TXN_LENGTH).intValue(),
+                parsed.get(KEY_COUNT).intValue(),
+                parsed.get(MAX_WRITES_PER_KEY).intValue());
     }
 
     /** Makes client partitions opt-in, because Maelstrom only partitions nodes from each other. */
     @Override
-    public Set<String> faultsOnlyNamed() {
+    public Set<String> optInFaults() {
         return Set.of("partition:client-node", "partition:leader-clients");
     }
 
     /** Returns Maelstrom's client timeout: 5 s (1 s for {@code lin-kv}), or ten times the mean latency if longer. */
     @Override
-    public Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
+    public Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
         Duration latency = Settings.of(settings(), settings).get(LATENCY);
-        Duration ten = latency.multipliedBy(10);
-        Duration shortest = Duration.ofSeconds(workload.name().equals(ProtocolWorkloads.LIN_KV) ? 1 : 5);
-        return ten.compareTo(shortest) > 0 ? ten : shortest;
+        Duration latencyTimeout = latency.multipliedBy(10);
+        Duration minTimeout = Duration.ofSeconds(workload.name().equals(MaelstromWorkloads.LIN_KV) ? 1 : 5);
+        return latencyTimeout.compareTo(minTimeout) > 0 ? latencyTimeout : minTimeout;
     }
 
     @Override
-    public CheckerOptions promise(Map<String, String> settings) {
-        List<String> wanted = List.of(
+    public CheckerOptions guarantees(Map<String, String> settings) {
+        List<String> models = List.of(
                 Settings.of(settings(), settings).get(CONSISTENCY).strip().split("\\s*,\\s*"));
-        return wanted.equals(List.of("strict-serializable"))
+        return models.equals(List.of("strict-serializable"))
                 ? CheckerOptions.ofDefaults()
-                : CheckerOptions.ofDefaults().withConsistency(wanted);
+                : CheckerOptions.ofDefaults().withConsistency(models);
     }
 
     @Override
@@ -142,13 +142,13 @@ public final class MaelstromType implements SystemType {
                     "--system maelstrom communicates with its nodes over standard input and output; use --env local");
         }
         // Fail fast on an unknown consistency model.
-        var unused = promise(options.settings()).isolation();
+        var unused = guarantees(options.settings()).isolation();
         return new MaelstromSystem(Settings.of(settings(), options.settings()), options);
     }
 
     @Override
-    public List<Finding> findings(Optional<String> program) {
-        return List.of(new Finding(name(), true, "your own nodes; specify the program with --binary"));
+    public List<DoctorCheck> doctorChecks(Optional<String> program) {
+        return List.of(new DoctorCheck(name(), true, "your own nodes; specify the program with --binary"));
     }
 
     @Override

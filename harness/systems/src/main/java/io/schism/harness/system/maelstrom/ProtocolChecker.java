@@ -1,15 +1,15 @@
 package io.schism.harness.system.maelstrom;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.harness.system.maelstrom.bus.Mistakes.Mistake;
-import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations.Severity;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations.Violation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,18 +20,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that every node followed the Maelstrom protocol, and reports message counts.
  *
- * @param mistakes protocol violations; any violation of severity {@link Weight#GRAVE} makes the run invalid
+ * @param violations protocol violations; any violation of severity {@link Severity#ERROR} makes the run invalid
  * @param messages number of messages sent between nodes, or between nodes and services
  * @param lost number of messages that were not delivered
- * @param silent nodes that were unresponsive at the end of the run
+ * @param unresponsiveNodes nodes that were unresponsive at the end of the run
  */
-record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<String> silent) implements Checker {
+record ProtocolChecker(List<Violation> violations, long messages, long lost, List<String> unresponsiveNodes)
+        implements Checker {
     /** Messages per operation above which traffic counts as a storm. Naive broadcast on 25 nodes needs half as many. */
-    private static final double STORM = 100;
+    private static final double MESSAGE_STORM_THRESHOLD = 100;
 
     ProtocolChecker {
-        mistakes = List.copyOf(mistakes);
-        silent = List.copyOf(silent);
+        violations = List.copyOf(violations);
+        unresponsiveNodes = List.copyOf(unresponsiveNodes);
     }
 
     @Override
@@ -41,77 +42,78 @@ record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<St
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        long answered = history.operations().stream()
+        long okCount = history.operations().stream()
                 .filter(operation -> operation.ofClient() && operation.type() == Operation.Type.OK)
                 .count();
-        double each = answered == 0 ? 0 : (double) messages / answered;
+        double messagesPerOperation = okCount == 0 ? 0 : (double) messages / okCount;
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        String traffic =
-                String.format(Locale.ROOT, "%.1f inter-node messages per operation (%,d total).", each, messages);
-        long unserved = history.operations().stream()
+        String traffic = String.format(
+                Locale.ROOT, "%.1f inter-node messages per operation (%,d total).", messagesPerOperation, messages);
+        long unservedCount = history.operations().stream()
                 .filter(operation ->
                         operation.ofClient() && operation.type() != Operation.Type.INVOKE && operation.unserved())
                 .count();
-        String storm = each > STORM && unserved > 0
-                ? " This message storm is the likely reason why " + Amounts.count(unserved, "operation")
+        String storm = messagesPerOperation > MESSAGE_STORM_THRESHOLD && unservedCount > 0
+                ? " This message storm is the likely reason why " + Formats.count(unservedCount, "operation")
                         + " got no response."
                 : "";
-        details.put("summary", traffic + storm + exceptions());
+        details.put("summary", traffic + storm + describeWarnings());
         details.put("messagesBetweenNodes", messages);
-        details.put("messagesPerOperation", Math.round(each * 100) / 100.0);
+        details.put("messagesPerOperation", Math.round(messagesPerOperation * 100) / 100.0);
         details.put("messagesLost", lost);
         details.put(
-                "protocolErrors", mistakes.stream().map(ProtocolChecker::words).toList());
-        List<Mistake> grave = mistakes.stream()
-                .filter(mistake -> mistake.weight() == Weight.GRAVE)
+                "protocolErrors",
+                violations.stream().map(ProtocolChecker::describe).toList());
+        List<Violation> errors = violations.stream()
+                .filter(violation -> violation.severity() == Severity.ERROR)
                 .toList();
-        if (!grave.isEmpty()) {
+        if (!errors.isEmpty()) {
             return CheckResult.invalid(
                     name(),
-                    "Protocol violation: " + words(grave.get(0)),
+                    "Protocol violation: " + describe(errors.get(0)),
                     details,
-                    grave.stream()
-                            .map(mistake -> new Evidence(
+                    errors.stream()
+                            .map(violation -> new Evidence(
                                     "protocol",
-                                    mistake.sentence(),
-                                    words(mistake),
+                                    violation.message(),
+                                    describe(violation),
                                     List.of(),
-                                    Map.of("node", mistake.node()),
+                                    Map.of("node", violation.node()),
                                     null))
                             .toList());
         }
-        if (!silent.isEmpty()) {
+        if (!unresponsiveNodes.isEmpty()) {
             return CheckResult.of(
                     name(),
                     Verdict.UNKNOWN,
-                    String.join(", ", silent) + (silent.size() == 1 ? " was" : " were")
+                    String.join(", ", unresponsiveNodes) + (unresponsiveNodes.size() == 1 ? " was" : " were")
                             + " unresponsive at the end of the run and could not be checked" + likelyCause(),
                     details);
         }
         return CheckResult.of(
                 name(),
                 Verdict.VALID,
-                mistakes.isEmpty() ? "every node followed the protocol" : words(mistakes.get(0)),
+                violations.isEmpty() ? "every node followed the protocol" : describe(violations.get(0)),
                 details);
     }
 
     /** Formats the first violation, which may explain an unresponsive node, as a message suffix. */
     private String likelyCause() {
-        return mistakes.isEmpty() ? "" : "; " + words(mistakes.get(0));
+        return violations.isEmpty() ? "" : "; " + describe(violations.get(0));
     }
 
     /** Formats up to three warnings, such as uncaught exceptions in a node. These are shown for every verdict. */
-    private String exceptions() {
-        return mistakes.stream()
-                .filter(mistake -> mistake.weight() == Weight.HARMLESS)
+    private String describeWarnings() {
+        return violations.stream()
+                .filter(violation -> violation.severity() == Severity.WARNING)
                 .limit(3)
-                .map(mistake -> " " + words(mistake) + ".")
+                .map(violation -> " " + describe(violation) + ".")
                 .collect(Collectors.joining());
     }
 
-    private static String words(Mistake mistake) {
-        return mistake.times() == 1
-                ? mistake.sentence()
-                : mistake.sentence() + " (" + Amounts.count(mistake.times(), "time") + ")";
+    private static String describe(Violation violation) {
+        return violation.count() == 1
+                ? violation.message()
+                : violation.message() + " (" + Formats.count(violation.count(), "time") + ")";
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * Diagnoses programs that cannot be executed before they are launched, because the shell's errors are late and vague.
  */
 final class Scripts {
-    private static final int FIRST_LINE = 256;
+    private static final int MAX_SHEBANG_BYTES = 256;
 
     private Scripts() {}
 
@@ -30,43 +30,43 @@ final class Scripts {
     }
 
     /** Returns a one-line error with a hint if the file cannot be executed. Empty if it can, or if that is unknown. */
-    static Optional<String> refusal(Path file) {
+    static Optional<String> launchError(Path file) {
         if (!Files.isExecutable(file)) {
             return Optional.of(file + " is not executable; run chmod +x " + file
                     + " and start it with a shebang line such as #!/usr/bin/env python3");
         }
-        String begin;
+        String head;
         try (InputStream stream = Files.newInputStream(file)) {
-            begin = new String(stream.readNBytes(FIRST_LINE), StandardCharsets.ISO_8859_1);
+            head = new String(stream.readNBytes(MAX_SHEBANG_BYTES), StandardCharsets.ISO_8859_1);
         } catch (IOException unreadable) {
             return Optional.empty(); // an unreadable file may still be executable
         }
-        if (begin.indexOf('\0') >= 0) {
+        if (head.indexOf('\0') >= 0) {
             return Optional.empty(); // a binary, not a script
         }
-        String first = begin.lines().findFirst().orElse("");
-        if (!first.startsWith("#!")) {
+        String firstLine = head.lines().findFirst().orElse("");
+        if (!firstLine.startsWith("#!")) {
             return Optional.of(file + " has no shebang line; add one such as #!/usr/bin/env python3,"
                     + " or specify the interpreter: --binary python3 --arg " + file);
         }
-        if (begin.startsWith(first + "\r")) {
+        if (head.startsWith(firstLine + "\r")) {
             return Optional.of(file + " has Windows line endings, which break its shebang line; convert them with"
                     + " sed -i 's/\\r$//' " + file);
         }
-        return missingInterpreter(List.of(first.substring(2).strip().split("\\s+")))
-                .map(missing -> file + " requires " + missing + " (" + first
+        return missingInterpreter(List.of(firstLine.substring(2).strip().split("\\s+")))
+                .map(interpreter -> file + " requires " + interpreter + " (" + firstLine
                         + "), which is not installed; install it or change the shebang line");
     }
 
-    private static Optional<String> missingInterpreter(List<String> words) {
-        if (!Files.exists(Path.of(words.get(0)))) {
-            return Optional.of(words.get(0));
+    private static Optional<String> missingInterpreter(List<String> shebang) {
+        if (!Files.exists(Path.of(shebang.get(0)))) {
+            return Optional.of(shebang.get(0));
         }
-        return words.size() > 1
-                        && words.get(0).endsWith("/env")
-                        && words.get(1).matches("\\w[\\w.+-]*")
-                        && SearchPath.find(words.get(1)).isEmpty()
-                ? Optional.of(words.get(1))
+        return shebang.size() > 1
+                        && shebang.get(0).endsWith("/env")
+                        && shebang.get(1).matches("\\w[\\w.+-]*")
+                        && SearchPath.find(shebang.get(1)).isEmpty()
+                ? Optional.of(shebang.get(1))
                 : Optional.empty();
     }
 }

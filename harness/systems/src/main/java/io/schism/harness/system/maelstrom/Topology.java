@@ -27,25 +27,25 @@ enum Topology {
     }
 
     /** Returns the neighbours of each node, by node name. */
-    Map<String, List<String>> of(List<String> names) {
+    Map<String, List<String>> neighbours(List<String> names) {
         Map<String, List<String>> neighbours = new LinkedHashMap<>();
         names.forEach(name -> neighbours.put(name, new ArrayList<>()));
         int width = (int) Math.ceil(Math.sqrt(names.size()));
         for (int node = 0; node < names.size(); node++) {
-            for (int before = 0; before < node; before++) {
-                if (joined(before, node, width)) {
-                    neighbours.getOrDefault(names.get(node), List.of()).add(names.get(before));
-                    neighbours.getOrDefault(names.get(before), List.of()).add(names.get(node));
+            for (int earlierNode = 0; earlierNode < node; earlierNode++) {
+                if (adjacent(earlierNode, node, width)) {
+                    neighbours.getOrDefault(names.get(node), List.of()).add(names.get(earlierNode));
+                    neighbours.getOrDefault(names.get(earlierNode), List.of()).add(names.get(node));
                 }
             }
         }
         return neighbours;
     }
 
-    private boolean joined(int before, int node, int width) {
+    private boolean adjacent(int earlierNode, int node, int width) {
         if (this == GRID) {
-            return before == node - width || (before == node - 1 && node % width != 0);
+            return earlierNode == node - width || (earlierNode == node - 1 && node % width != 0);
         }
-        return this == TOTAL || before == (node - 1) / children;
+        return this == TOTAL || earlierNode == (node - 1) / children;
     }
 }

@@ -1,10 +1,10 @@
 package io.schism.harness.environment.docker;
 
 import com.github.dockerjava.api.DockerClient;
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.SharedCluster;
 import io.schism.harness.environment.docker.image.LocalImages;
-import io.schism.harness.environment.docker.pod.ExecSession;
+import io.schism.harness.environment.docker.sidecar.ExecSession;
 import io.schism.harness.environment.machine.MachineShell;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.target.Node;
@@ -26,22 +26,23 @@ final class ContainerRuns {
 
     /** Returns a shared etcd cluster whose environment is created by the given factory. */
     static SharedCluster<DockerEnvironment> etcd(
-            String run, int nodes, BiFunction<DockerEngine, DockerOptions, DockerEnvironment> maker) {
+            String run, int nodes, BiFunction<DockerEngine, DockerOptions, DockerEnvironment> factory) {
         return new SharedCluster<>(
                 () -> {
-                    Needs.containers();
-                    Needs.etcd();
+                    Requires.containers();
+                    Requires.etcd();
                     return Systems.named("etcd").create();
                 },
                 logs -> {
                     DockerEngine engine = DockerEngine.connect();
                     LocalImages images = new LocalImages(engine.client(), line -> {});
-                    return maker.apply(
+                    return factory.apply(
                             engine,
                             options(
                                     run,
                                     nodes,
-                                    images.built(Systems.named("etcd").create().recipe(Optional.empty())),
+                                    images.buildIfMissing(
+                                            Systems.named("etcd").create().imageSpec(Optional.empty())),
                                     images,
                                     logs));
                 });
@@ -50,25 +51,26 @@ final class ContainerRuns {
     /** Returns options that run nodes from the given image, with the standard sidecars. */
     static DockerOptions options(String run, int nodes, String image, LocalImages images, Path logs) {
         return new DockerOptions(
-                run, nodes, image, images.pod(), LocalImages::inImage, logs, Optional.empty(), Optional.empty());
+                run, nodes, image, images.sidecar(), LocalImages::inImage, logs, Optional.empty(), Optional.empty());
     }
 
     /** Returns the name of a node's sidecar container. */
-    static String side(String run, Node node) {
+    static String sidecar(String run, Node node) {
         return "schism-" + run + "-" + node + "-side";
     }
 
     /** Runs a command in a sidecar container and returns its output. */
-    static String look(DockerClient client, String side, String command) throws IOException {
+    static String exec(DockerClient client, String sidecar, String command) throws IOException {
         try (MachineShell shell = new MachineShell(
-                new ExecSession(client, side, "the container " + side, () -> {}, MachineShell.program()))) {
+                new ExecSession(client, sidecar, "the container " + sidecar, () -> {}, MachineShell.program()))) {
             return shell.run(command);
         }
     }
 
     /** Reads a kernel network counter from {@code /proc/net/snmp} or a file of the same format. */
-    static long counter(DockerClient client, String side, String file, String group, String name) throws IOException {
-        List<String[]> lines = look(client, side, "cat /proc/net/" + file)
+    static long counter(DockerClient client, String sidecar, String file, String group, String name)
+            throws IOException {
+        List<String[]> lines = exec(client, sidecar, "cat /proc/net/" + file)
                 .lines()
                 .filter(line -> line.startsWith(group + ":"))
                 .map(line -> line.split(" "))

@@ -16,11 +16,11 @@ import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.CpuControl;
-import io.schism.nemesis.target.CpuControl.Limited;
+import io.schism.nemesis.target.CpuControl.CpuLimit;
 import io.schism.nemesis.target.FreezeControl;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.io.IOException;
@@ -49,8 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs etcd in real containers. All tests share one cluster and must leave it healthy. */
 @Timeout(600)
 class DockerEnvironmentTest {
-    private static final Duration QUESTION = Duration.ofSeconds(1);
-    private static final int DATAGRAM = 928;
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final int DATAGRAM_BYTES = 928;
     private static final String RUN = "test-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
 
     @RegisterExtension
@@ -64,14 +64,14 @@ class DockerEnvironmentTest {
     Path logs;
 
     @BeforeEach
-    void look() {
+    void setUp() {
         etcd = CLUSTER.system();
         cluster = CLUSTER.environment();
         nodes = cluster.nodes();
     }
 
     @AfterAll
-    static void leavesNothingButLogs() {
+    static void leavesOnlyLogsBehind() {
         if (cluster != null) {
             CLUSTER.close();
             assertThat(leftovers(RUN)).isEmpty();
@@ -81,14 +81,14 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void pausesANodeAndLetsItGoOn() {
+    void pausesAndResumesNode() {
         Node node = nodes.get(0);
         long pid = cluster.processes().pid(node).orElseThrow();
 
         cluster.processes().pause(node);
 
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
-        assertThat(etcd.healthy(cluster, node, QUESTION)).isFalse();
+        assertThat(etcd.healthy(cluster, node, PROBE_TIMEOUT)).isFalse();
         cluster.processes().resume(node);
         assertThat(cluster.processes().state(node)).isEqualTo(State.RUNNING);
         assertThat(cluster.processes().pid(node)).contains(pid);
@@ -96,7 +96,7 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void putsOtherDataInPlaceOfWhatANodeHad() throws IOException {
+    void replacesNodeDataWithStagedData() throws IOException {
         Provisioning provisioning = cluster.provisioning().orElseThrow();
         Node node = provisioning.addNode().node();
         Path file = Files.writeString(logs.resolve("file"), "content");
@@ -115,7 +115,7 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void killsAPausedNodeAndStartsItOnItsDataAndPort() {
+    void killsPausedNodeAndRestartsItOnSamePort() {
         Node node = nodes.get(1);
         long pid = cluster.processes().pid(node).orElseThrow();
         cluster.processes().pause(node);
@@ -132,30 +132,30 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void givesOneNodeAClockOfItsOwnAcrossARestartAndMovesNoOther() throws Exception {
+    void skewsOnlyTargetClockAndKeepsSkewAcrossRestart() throws Exception {
         ClockControl clocks = cluster.clocks().orElseThrow();
         Node node = nodes.get(2);
-        assertThat(clocks.refusal()).isEmpty();
+        assertThat(clocks.unsupportedReason()).isEmpty();
         Duration hostBefore = Duration.between(Instant.EPOCH, Instant.now()).minusNanos(System.nanoTime());
 
         clocks.skew(node, new Skew(Duration.ofHours(1), 0), Skew.NONE);
 
-        assertThat(ahead(node)).isBetween(Duration.ofMinutes(59), Duration.ofMinutes(61));
+        assertThat(clockOffset(node)).isBetween(Duration.ofMinutes(59), Duration.ofMinutes(61));
         assertThat(clocks.offset(node)).isBetween(Duration.ofMinutes(59), Duration.ofMinutes(61));
-        assertThat(ahead(nodes.get(0)).abs()).isLessThan(Duration.ofMinutes(1));
+        assertThat(clockOffset(nodes.get(0)).abs()).isLessThan(Duration.ofMinutes(1));
         cluster.processes().kill(node);
         cluster.processes().start(node);
         CLUSTER.awaitReady();
-        assertThat(ahead(node)).as("after the restart").isGreaterThan(Duration.ofMinutes(59));
+        assertThat(clockOffset(node)).as("after the restart").isGreaterThan(Duration.ofMinutes(59));
         clocks.reset(node);
-        assertThat(ahead(node).abs()).isLessThan(Duration.ofMinutes(1));
+        assertThat(clockOffset(node).abs()).isLessThan(Duration.ofMinutes(1));
         assertThat(clocks.offset(node)).isZero();
         Duration host = Duration.between(Instant.EPOCH, Instant.now()).minusNanos(System.nanoTime());
         assertThat(host.minus(hostBefore).abs()).as("the host's clock").isLessThan(Duration.ofSeconds(30));
     }
 
     @Test
-    void leavesANodeStoppedWhoseClockIsChanged() {
+    void keepsNodePausedWhenClockIsSkewed() {
         Node node = nodes.get(0);
         ClockControl clocks = cluster.clocks().orElseThrow();
         cluster.processes().pause(node);
@@ -163,7 +163,7 @@ class DockerEnvironmentTest {
         clocks.skew(node, new Skew(Duration.ofMinutes(-5), 0), Skew.NONE);
 
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
-        assertThat(etcd.healthy(cluster, node, QUESTION)).isFalse();
+        assertThat(etcd.healthy(cluster, node, PROBE_TIMEOUT)).isFalse();
         clocks.reset(node);
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
         cluster.processes().resume(node);
@@ -171,14 +171,14 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void freezesANodeAndKillsAFrozenOne() {
+    void freezesThawsAndKillsFrozenNode() {
         Node node = nodes.get(1);
         FreezeControl freezer = cluster.freezer().orElseThrow();
 
         freezer.freeze(node);
 
         assertThat(freezer.frozen(node)).isTrue();
-        assertThat(etcd.healthy(cluster, node, QUESTION)).isFalse();
+        assertThat(etcd.healthy(cluster, node, PROBE_TIMEOUT)).isFalse();
         cluster.clocks().orElseThrow().skew(node, new Skew(Duration.ofMinutes(5), 0), Skew.NONE);
         assertThat(freezer.frozen(node)).as("after its clock was changed").isTrue();
         cluster.clocks().orElseThrow().reset(node);
@@ -193,23 +193,23 @@ class DockerEnvironmentTest {
     }
 
     /** Returns how far the node's HTTP {@code Date} header is ahead of the harness clock, to the second. */
-    private static Duration ahead(Node node) throws IOException, InterruptedException {
+    private static Duration clockOffset(Node node) throws IOException, InterruptedException {
         InetSocketAddress address = cluster.clientAddress(node);
-        HttpResponse<Void> answer = HttpClient.newHttpClient()
+        HttpResponse<Void> response = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(
                                         "http://" + address.getHostString() + ":" + address.getPort() + "/version"))
                                 .timeout(Duration.ofSeconds(10))
                                 .build(),
                         HttpResponse.BodyHandlers.discarding());
-        String date = answer.headers().firstValue("Date").orElseThrow();
+        String date = response.headers().firstValue("Date").orElseThrow();
         return Duration.between(
                 Instant.now(),
                 ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
     }
 
     @Test
-    void isolatesTheLeaderSoThatAnotherLeadsAndHealsThatCutAlone() {
+    void electsNewLeaderWhenIsolatedAndHealsPartitionsIndependently() {
         Node leader = CLUSTER.awaitReady();
         List<Link> links = new ArrayList<>();
         for (Node node : nodes) {
@@ -220,76 +220,76 @@ class DockerEnvironmentTest {
         }
         Node other =
                 nodes.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
-        try (Imposed cut = cluster.network().impose(new LinkImpairment.Drop(), links);
-                Imposed further =
-                        cluster.network().impose(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, other)))) {
+        try (ActiveLinkImpairment cut = cluster.network().impair(new LinkImpairment.Drop(), links);
+                ActiveLinkImpairment clientPartition =
+                        cluster.network().impair(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, other)))) {
             Await.until("packets on the cut links", () -> cut.affected() > 0);
-            assertThat(etcd.healthy(cluster, other, QUESTION))
+            assertThat(etcd.healthy(cluster, other, PROBE_TIMEOUT))
                     .as("node is partitioned from clients")
                     .isFalse();
-            further.close();
+            clientPartition.close();
             Await.until(
                     "another leader",
-                    () -> etcd.leader(cluster, QUESTION)
+                    () -> etcd.leader(cluster, PROBE_TIMEOUT)
                             .filter(now -> !now.equals(leader))
                             .isPresent());
-            assertThat(etcd.healthy(cluster, leader, QUESTION)).isFalse();
+            assertThat(etcd.healthy(cluster, leader, PROBE_TIMEOUT)).isFalse();
         }
         CLUSTER.awaitReady();
     }
 
     @Test
-    void losesAboutTheShareOfPacketsAskedFor() throws IOException {
+    void dropsRequestedFractionOfPackets() throws IOException {
         Link link = new Link(nodes.get(0), nodes.get(1));
-        try (Imposed loss = cluster.network().impose(new LinkImpairment.Loss(0.2), List.of(link))) {
-            long lost = 400 - arrived(link, "for i in {1..400}; do " + send(link) + "; done");
+        try (ActiveLinkImpairment loss = cluster.network().impair(new LinkImpairment.Loss(0.2), List.of(link))) {
+            long lost = 400 - countReceived(link, "for i in {1..400}; do " + send(link) + "; done");
             Link spared = new Link(nodes.get(0), nodes.get(2));
 
             // Allow five standard deviations either way. The counter also includes the cluster's own packets.
             assertThat(lost).isBetween(40L, 120L).isLessThanOrEqualTo(loss.affected());
-            assertThat(arrived(spared, "for i in {1..100}; do " + send(spared) + "; done"))
+            assertThat(countReceived(spared, "for i in {1..100}; do " + send(spared) + "; done"))
                     .isEqualTo(100);
         }
         CLUSTER.awaitReady();
     }
 
     @Test
-    void limitsTheRateAndCountsThePackets() throws IOException {
+    void limitsBandwidthAndCountsPackets() throws IOException {
         int rate = 20_000;
         Link link = new Link(nodes.get(0), nodes.get(1));
-        String muchForFourSeconds = "((end = SECONDS + 5)); while ((SECONDS < end)); do for i in {1..10}; do "
-                + send(link) + "; done; sleep 0.02; done";
-        long begun = System.nanoTime();
-        try (Imposed narrow = cluster.network().impose(new LinkImpairment.Rate(rate), List.of(link))) {
-            long bytes = arrived(link, muchForFourSeconds) * DATAGRAM;
-            double seconds = (System.nanoTime() - begun) / 1e9;
+        String floodCommand = "((end = SECONDS + 5)); while ((SECONDS < end)); do for i in {1..10}; do " + send(link)
+                + "; done; sleep 0.02; done";
+        long startNanos = System.nanoTime();
+        try (ActiveLinkImpairment rateLimit = cluster.network().impair(new LinkImpairment.Rate(rate), List.of(link))) {
+            long bytes = countReceived(link, floodCommand) * DATAGRAM_BYTES;
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
 
             // Packets still queued at the end are not counted. Bash's SECONDS can shorten the loop by up to 1 s.
             assertThat(bytes).isBetween(4 * rate / 2L, (long) (65_536 + rate * seconds));
-            assertThat(narrow.affected() * DATAGRAM).isGreaterThan(2 * bytes);
+            assertThat(rateLimit.affected() * DATAGRAM_BYTES).isGreaterThan(2 * bytes);
         }
         CLUSTER.awaitReady();
     }
 
-    /** Returns a command that sends one datagram of {@link #DATAGRAM} bytes, including headers, to a closed port. */
+    /** Returns a command that sends one datagram of {@link #DATAGRAM_BYTES} bytes, including headers, to a closed port. */
     private static String send(Link link) {
-        return "printf %0900d 0 >/dev/udp/" + cluster.pod(link.to()).address() + "/9";
+        return "printf %0900d 0 >/dev/udp/" + cluster.sidecar(link.to()).address() + "/9";
     }
 
     /** Runs the command on the sender and returns how many datagrams the receiver's kernel counted. */
-    private static long arrived(Link link, String command) throws IOException {
-        String receiver = ContainerRuns.side(RUN, link.to());
+    private static long countReceived(Link link, String command) throws IOException {
+        String receiver = ContainerRuns.sidecar(RUN, link.to());
         long before = ContainerRuns.counter(client(), receiver, "snmp", "Udp", "NoPorts");
-        var unused = ContainerRuns.look(client(), ContainerRuns.side(RUN, link.from()), command);
+        var unused = ContainerRuns.exec(client(), ContainerRuns.sidecar(RUN, link.from()), command);
         return ContainerRuns.counter(client(), receiver, "snmp", "Udp", "NoPorts") - before;
     }
 
     @Test
-    void holdsANodesProcessorBackByTheTightestOfTwoLimits() {
+    void throttlesCpuToTighterOfTwoLimits() {
         CpuControl cpu = cluster.cpu().orElseThrow();
         Node node = nodes.get(2);
-        try (Limited wide = cpu.limit(node, 1.5)) {
-            try (Limited tight = cpu.limit(node, 0.01)) {
+        try (CpuLimit wide = cpu.limit(node, 1.5)) {
+            try (CpuLimit tight = cpu.limit(node, 0.01)) {
                 assertThat(quota(node)).isEqualTo(1_000);
                 Await.until("CPU is throttled", () -> tight.throttled() > 0);
             }
@@ -308,7 +308,7 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void givesNoNodeAPrivilegeAndPublishesOnLoopbackAlone() {
+    void runsNodesUnprivilegedAndPublishesOnlyOnLoopback() {
         for (var container : client().listContainersCmd()
                 .withLabelFilter(List.of(DockerEngine.RUN_LABEL + "=" + RUN))
                 .exec()) {
@@ -336,23 +336,24 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void refusesByNameWhatTheKernelLacks() {
-        assertThat(cluster.network().refusal(new LinkImpairment.Drop())).isEmpty();
+    void namesMissingKernelFeature() {
+        assertThat(cluster.network().unsupportedReason(new LinkImpairment.Drop()))
+                .isEmpty();
         cluster.network()
-                .refusal(new LinkImpairment.Corrupt(0.1))
+                .unsupportedReason(new LinkImpairment.Corrupt(0.1))
                 .ifPresent(reason -> assertThat(reason).contains("corrupt").contains("netem"));
     }
 
     @Test
     void leavesNothingWhenAnImageIsMissing() {
         String run = RUN + "-broken";
-        DockerOptions sound = options(run);
+        DockerOptions validOptions = options(run);
         DockerOptions broken = new DockerOptions(
                 run,
                 1,
                 "schism/not-there:0",
-                sound.podImage(),
-                sound.inImage(),
+                validOptions.sidecarImage(),
+                validOptions.inImage(),
                 logs,
                 Optional.empty(),
                 Optional.empty());
@@ -365,7 +366,7 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void removesWhatAKilledRunLeft() {
+    void cleansUpAfterKilledRun() {
         String run = RUN + "-killed";
         DockerEnvironment abandoned = DockerEnvironment.create(DockerEngine.connect(), options(run));
         assertThat(leftovers(run)).isNotEmpty();
@@ -379,7 +380,7 @@ class DockerEnvironmentTest {
 
     private DockerOptions options(String run) {
         LocalImages images = new LocalImages(client(), line -> {});
-        return ContainerRuns.options(run, 3, images.built(etcd.recipe(Optional.empty())), images, logs);
+        return ContainerRuns.options(run, 3, images.buildIfMissing(etcd.imageSpec(Optional.empty())), images, logs);
     }
 
     private static DockerClient client() {
@@ -404,7 +405,7 @@ class DockerEnvironmentTest {
     }
 
     @Test
-    void keepsTheLogsOfANode() throws Exception {
+    void keepsNodeLogs() throws Exception {
         assertThat(cluster.logTail(nodes.get(2), 5).lines()).hasSizeBetween(1, 5);
         assertThat(Files.isDirectory(CLUSTER.directory())).isTrue();
     }

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.docker;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.system.OperatorContract;
@@ -13,8 +13,8 @@ import java.util.Optional;
 class EtcdContainersOperatorTest extends OperatorContract {
     @Override
     protected TestedSystem system() {
-        Needs.containers();
-        Needs.etcd();
+        Requires.containers();
+        Requires.etcd();
         return Systems.named("etcd").create();
     }
 
@@ -27,13 +27,13 @@ class EtcdContainersOperatorTest extends OperatorContract {
                 ContainerRuns.options(
                         "members-" + ProcessHandle.current().pid() + "-" + System.nanoTime(),
                         3,
-                        images.built(system().recipe(Optional.empty())),
+                        images.buildIfMissing(system().imageSpec(Optional.empty())),
                         images,
                         directory));
     }
 
     @Override
-    protected String answer(Action action) {
+    protected String expectedResultPattern(Action action) {
         return switch (action) {
             case COMPACT -> "(was already )?compacted (up to|beyond) revision \\d+.*";
             case DEFRAGMENT -> "defragmented from [\\d,]+ to [\\d,]+ bytes";

@@ -4,8 +4,8 @@ import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.system.Readiness;
 import io.schism.harness.system.TestedSystem;
 import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.Healing;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.PlannedFault;
@@ -33,8 +33,8 @@ import java.util.Set;
  * dependency:build-classpath}. Arguments are fault names, such as {@code pause@one}.
  */
 final class FaultLatency {
-    private static final int TIMES = 10;
-    private static final List<String> USUAL = List.of(
+    private static final int ITERATIONS = 10;
+    private static final List<String> DEFAULT_FAULTS = List.of(
             "partition:halves",
             "partition:majorities-ring",
             "pause@one",
@@ -58,7 +58,7 @@ final class FaultLatency {
         DockerOptions options = ContainerRuns.options(
                 "latency-" + ProcessHandle.current().pid(),
                 5,
-                images.built(etcd.recipe(Optional.empty())),
+                images.buildIfMissing(etcd.imageSpec(Optional.empty())),
                 images,
                 Files.createTempDirectory("schism-latency-"));
         try (DockerEnvironment cluster = DockerEnvironment.create(engine, options)) {
@@ -70,7 +70,7 @@ final class FaultLatency {
                     .add(FreezeControl.class, cluster.freezer())
                     .build();
             out.printf("%-26s %8s %8s %8s %8s %8s   %s%n", "ms", "first", "min", "p50", "p90", "max", "heal");
-            for (String label : arguments.length == 0 ? USUAL : List.of(arguments)) {
+            for (String label : arguments.length == 0 ? DEFAULT_FAULTS : List.of(arguments)) {
                 measure(label, controls, out);
                 Readiness.await(cluster, etcd, Duration.ofSeconds(60));
             }
@@ -78,24 +78,24 @@ final class FaultLatency {
     }
 
     private static void measure(String label, Controls controls, PrintStream out) {
-        String[] words = label.split("[:@]");
-        double[] injected = new double[TIMES];
-        double[] healed = new double[TIMES];
-        for (int i = 0; i < TIMES; i++) {
+        String[] parts = label.split("[:@]");
+        double[] injectMillis = new double[ITERATIONS];
+        double[] healMillis = new double[ITERATIONS];
+        for (int i = 0; i < ITERATIONS; i++) {
             PlannedFault planned =
-                    new PlannedFault(i + 1, Duration.ZERO, Duration.ZERO, words[0], words[1], i, Map.of());
-            Fault fault = FaultCatalog.standard().variant(words[0], words[1]).create(planned, controls, new Random(i));
-            long decided = System.nanoTime();
-            Healing healing = fault.inject();
-            injected[i] = (System.nanoTime() - decided) / 1e6;
-            long over = System.nanoTime();
+                    new PlannedFault(i + 1, Duration.ZERO, Duration.ZERO, parts[0], parts[1], i, Map.of());
+            Fault fault = FaultCatalog.standard().variant(parts[0], parts[1]).create(planned, controls, new Random(i));
+            long injectStart = System.nanoTime();
+            ActiveFault healing = fault.inject();
+            injectMillis[i] = (System.nanoTime() - injectStart) / 1e6;
+            long healStart = System.nanoTime();
             healing.close();
-            healed[i] = (System.nanoTime() - over) / 1e6;
+            healMillis[i] = (System.nanoTime() - healStart) / 1e6;
         }
-        double first = injected[0];
-        double[] later = Arrays.copyOfRange(injected, 1, TIMES);
+        double first = injectMillis[0];
+        double[] later = Arrays.copyOfRange(injectMillis, 1, ITERATIONS);
         Arrays.sort(later);
-        Arrays.sort(healed);
+        Arrays.sort(healMillis);
         out.printf(
                 "%-26s %8.1f %8.1f %8.1f %8.1f %8.1f   %.1f%n",
                 label,
@@ -104,7 +104,7 @@ final class FaultLatency {
                 later[later.length / 2],
                 later[later.length * 9 / 10],
                 later[later.length - 1],
-                healed[TIMES / 2]);
+                healMillis[ITERATIONS / 2]);
     }
 
     private record View(DockerEnvironment cluster, TestedSystem system) implements ClusterView {

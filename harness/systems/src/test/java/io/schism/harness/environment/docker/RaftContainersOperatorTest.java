@@ -2,7 +2,7 @@ package io.schism.harness.environment.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.system.OperatorContract;
@@ -15,7 +15,7 @@ import java.util.Optional;
 class RaftContainersOperatorTest extends OperatorContract {
     @Override
     protected TestedSystem system() {
-        Needs.containers();
+        Requires.containers();
         return Systems.named("ratis").create();
     }
 
@@ -28,13 +28,13 @@ class RaftContainersOperatorTest extends OperatorContract {
                 ContainerRuns.options(
                         "raft-members-" + ProcessHandle.current().pid() + "-" + System.nanoTime(),
                         3,
-                        images.built(system().recipe(Optional.empty())),
+                        images.buildIfMissing(system().imageSpec(Optional.empty())),
                         images,
                         directory));
     }
 
     @Override
-    protected String answer(Action action) {
+    protected String expectedResultPattern(Action action) {
         assertThat(action).isEqualTo(Action.SNAPSHOT);
         return "took a snapshot at index [\\d,]+ \\(previous snapshot: [-\\d,]+\\)";
     }

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.ssh;
 
-import io.schism.harness.Needs;
+import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.system.OperatorContract;
 import io.schism.harness.system.TestedSystem;
@@ -17,18 +17,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs etcd over SSH on three machines, with a fourth as a spare. */
 final class EtcdMachinesOperatorTest extends OperatorContract {
     @TempDir
-    static Path folder;
+    static Path tempDir;
 
     private static TestMachines machines;
 
     @BeforeAll
-    static void make() throws IOException {
-        Needs.etcd();
-        machines = new TestMachines(folder, 4);
+    static void createMachines() throws IOException {
+        Requires.etcd();
+        machines = new TestMachines(tempDir, 4);
     }
 
     @AfterAll
-    static void remove() throws IOException {
+    static void removeMachines() throws IOException {
         if (machines != null) {
             machines.close();
         }
@@ -42,19 +42,19 @@ final class EtcdMachinesOperatorTest extends OperatorContract {
     @Override
     protected Environment environment(Path directory) {
         return SshEnvironment.create(
-                new SshProgram(machines.ssh()),
+                new SshClient(machines.ssh()),
                 new SshOptions(
                         "members",
                         List.of("m1", "m2", "m3", "m4"),
                         3,
                         directory,
-                        program -> system().recipe(Optional.of(program)),
+                        program -> system().imageSpec(Optional.of(program)),
                         Optional.empty(),
                         line -> {}));
     }
 
     @Override
-    protected String answer(Action action) {
+    protected String expectedResultPattern(Action action) {
         return ".+";
     }
 }

@@ -53,7 +53,7 @@ class PinnedChannelTest {
                 .kind();
     }
 
-    private Server serve(int port, Status answer) throws IOException {
+    private Server serve(int port, Status status) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .addTransportFilter(new ServerTransportFilter() {
                     @Override
@@ -66,8 +66,8 @@ class PinnedChannelTest {
                     @Override
                     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
                         received.incrementAndGet();
-                        if (!answer.isOk()) {
-                            observer.onError(answer.asRuntimeException());
+                        if (!status.isOk()) {
+                            observer.onError(status.asRuntimeException());
                         }
                     }
                 })
@@ -76,16 +76,16 @@ class PinnedChannelTest {
     }
 
     @Test
-    void nothingLeavesForAPortThatIsShut() throws IOException {
+    void reportsNotSentWhenPortIsClosed() throws IOException {
         ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        InetSocketAddress shut = new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
+        InetSocketAddress closedAddress = new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
         socket.close();
 
-        assertThat(put(shut, LONG)).isEqualTo(Kind.NOT_SENT);
+        assertThat(put(closedAddress, LONG)).isEqualTo(Kind.NOT_SENT);
     }
 
     @Test
-    void nothingLeavesForAPortThatAcceptsAndIsSilent() throws IOException {
+    void reportsNotSentWhenHandshakeHangs() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             assertThat(put(new InetSocketAddress(silent.getInetAddress(), silent.getLocalPort()), SHORT))
                     .isEqualTo(Kind.NOT_SENT);
@@ -93,27 +93,29 @@ class PinnedChannelTest {
     }
 
     @Test
-    void nothingLeavesForAPortThatHangsUpBeforeItSpeaks() throws Exception {
-        try (ServerSocket rude = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            Thread hanging = new Thread(() -> {
-                while (!rude.isClosed()) {
-                    try (Socket caller = rude.accept()) {
+    void reportsNotSentWhenConnectionIsResetBeforeHandshake() throws Exception {
+        try (ServerSocket resettingServer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            Thread acceptor = new Thread(() -> {
+                while (!resettingServer.isClosed()) {
+                    try (Socket caller = resettingServer.accept()) {
                         caller.setSoLinger(true, 0);
                     } catch (IOException closed) {
                         return;
                     }
                 }
             });
-            hanging.start();
-            assertThat(put(new InetSocketAddress(rude.getInetAddress(), rude.getLocalPort()), LONG))
+            acceptor.start();
+            assertThat(put(
+                            new InetSocketAddress(resettingServer.getInetAddress(), resettingServer.getLocalPort()),
+                            LONG))
                     .isEqualTo(Kind.NOT_SENT);
-            rude.close();
-            hanging.join();
+            resettingServer.close();
+            acceptor.join();
         }
     }
 
     @Test
-    void aCallThatIsNeverAnsweredMayHaveTakenEffect() throws IOException {
+    void reportsTimeoutWhenServerNeverResponds() throws IOException {
         Server server = serve(0, Status.OK);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
         try (PinnedChannel channel =
@@ -126,7 +128,7 @@ class PinnedChannelTest {
     }
 
     @Test
-    void aServerThatIsUnavailableIsAskedOnceAndMayHaveDoneIt() throws IOException {
+    void doesNotRetryWhenServerIsUnavailable() throws IOException {
         Server server = serve(0, Status.UNAVAILABLE);
         try {
             assertThat(put(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()), LONG))
@@ -138,7 +140,7 @@ class PinnedChannelTest {
     }
 
     @Test
-    void aNodeThatComesBackIsFoundAtOnce() throws Exception {
+    void reconnectsWhenServerRestarts() throws Exception {
         Server server = serve(0, Status.UNAVAILABLE);
         int port = server.getPort();
         try (PinnedChannel channel = PinnedChannel.open(
@@ -167,25 +169,25 @@ class PinnedChannelTest {
     }
 
     @Test
-    void allShareAConnectionUntilACallTimesOut() throws Exception {
+    void sharesConnectionUntilCallTimesOut() throws Exception {
         Server server = serve(0, Status.OK);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
-        try (PinnedChannel patient = PinnedChannel.open(address, LONG, PinnedChannel::transportError)) {
-            PinnedChannel closing = PinnedChannel.open(address, LONG, PinnedChannel::transportError);
-            CompletableFuture<Kind> ended = CompletableFuture.supplyAsync(() -> put(closing));
-            CompletableFuture<Kind> waiting = CompletableFuture.supplyAsync(() -> put(patient));
+        try (PinnedChannel openChannel = PinnedChannel.open(address, LONG, PinnedChannel::transportError)) {
+            PinnedChannel closedChannel = PinnedChannel.open(address, LONG, PinnedChannel::transportError);
+            CompletableFuture<Kind> ended = CompletableFuture.supplyAsync(() -> put(closedChannel));
+            CompletableFuture<Kind> waiting = CompletableFuture.supplyAsync(() -> put(openChannel));
             Await.until(
                     "both calls are at the server",
                     LONG,
                     () -> Optional.of(received).filter(n -> n.get() == 2));
 
-            closing.close();
+            closedChannel.close();
 
             assertThat(ended.get()).isEqualTo(Kind.UNAVAILABLE);
             assertThat(waiting)
                     .as("another channel's call on the same connection")
                     .isNotDone();
-            assertThat(put(closing)).as("after close").isEqualTo(Kind.NOT_SENT);
+            assertThat(put(closedChannel)).as("after close").isEqualTo(Kind.NOT_SENT);
             assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
             assertThat(connections).hasValue(1);
             assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
@@ -196,7 +198,7 @@ class PinnedChannelTest {
     }
 
     @Test
-    void aMethodTheServerDoesNotHaveIsNoFailureOfAWrite() throws IOException {
+    void treatsUnimplementedMethodAsIndeterminate() throws IOException {
         Server server = NettyServerBuilder.forPort(0).build().start();
         try (PinnedChannel channel = PinnedChannel.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()),

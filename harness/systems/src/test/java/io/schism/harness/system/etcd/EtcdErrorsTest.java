@@ -30,14 +30,14 @@ class EtcdErrorsTest {
         "INTERNAL, RST_STREAM, OTHER, false"
     })
     void mapsByCode(Status.Code code, String text, Kind kind, boolean definite) {
-        Kind found = EtcdErrors.kindOf(code.toStatus().withDescription(text));
+        Kind actual = EtcdErrors.kindOf(code.toStatus().withDescription(text));
 
-        assertThat(found).isEqualTo(kind);
-        assertThat(found.definite()).isEqualTo(definite);
+        assertThat(actual).isEqualTo(kind);
+        assertThat(actual.definite()).isEqualTo(definite);
     }
 
     @Test
-    void noCodeWithoutATextIsTakenForAFailureOfAWriteThatWasNotRefused() {
+    void treatsAmbiguousCodesWithoutTextAsIndeterminate() {
         assertThat(EtcdErrors.kindOf(Status.RESOURCE_EXHAUSTED).definite()).isFalse();
         assertThat(EtcdErrors.kindOf(Status.UNAVAILABLE).definite()).isFalse();
         assertThat(EtcdErrors.kindOf(Status.ABORTED).definite()).isFalse();

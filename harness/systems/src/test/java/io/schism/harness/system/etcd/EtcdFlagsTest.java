@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.target.Node;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdFlagsTest {
-    private static final Site N1 = site("n1", 1);
-    private static final Site N2 = site("n2", 2);
+    private static final NodeConfig N1 = site("n1", 1);
+    private static final NodeConfig N2 = site("n2", 2);
 
-    private static Site site(String name, int number) {
-        return new Site(
+    private static NodeConfig site(String name, int number) {
+        return new NodeConfig(
                 new Node(name),
                 "127.0.0.1",
                 100 + number,
@@ -30,13 +30,13 @@ class EtcdFlagsTest {
                 OptionalInt.of(300 + number));
     }
 
-    private static List<String> flags(String version, Map<String, String> given) {
+    private static List<String> flags(String version, Map<String, String> input) {
         EtcdVersion parsed = EtcdVersion.parse("etcd", "etcd Version: " + version + "\nGit SHA: x\n");
-        return EtcdFlags.of(parsed, EtcdSettings.of(given), N1, List.of(N1, N2), Optional.empty());
+        return EtcdFlags.of(parsed, EtcdSettings.of(input), N1, List.of(N1, N2), Optional.empty());
     }
 
     @Test
-    void announcesNamesAndListensOnAddresses() {
+    void advertisesNamesAndListensOnAddresses() {
         assertThat(flags("3.5.16", Map.of()))
                 .contains(
                         "--listen-peer-urls=http://127.0.0.1:101",
@@ -53,12 +53,12 @@ class EtcdFlagsTest {
         "3.5.16,off,false",
         "3.6.9,as-released,true"
     })
-    void alwaysSaysPreVote(String version, String setting, String flag) {
+    void alwaysPassesPreVoteFlag(String version, String setting, String flag) {
         assertThat(flags(version, Map.of("pre-vote", setting))).contains("--pre-vote=" + flag);
     }
 
     @Test
-    void passesOnWhatIsSet() {
+    void translatesSettingsToFlags() {
         assertThat(flags(
                         "3.4.23",
                         Map.of(
@@ -86,10 +86,10 @@ class EtcdFlagsTest {
         "3.5.36, --initial-corrupt-check=false, --experimental-initial-corrupt-check=false",
         "3.7.4, --max-wals=3, --max-wals=3",
     })
-    void spellsFlagsAsTheVersionWantsThem(String version, String given, String flag) {
-        assertThat(flags(version, Map.of("flag", given)))
+    void translatesFlagsToEachVersion(String version, String input, String flag) {
+        assertThat(flags(version, Map.of("flag", input)))
                 .contains(flag)
-                .doesNotContain(given.equals(flag) ? "" : given);
+                .doesNotContain(input.equals(flag) ? "" : input);
     }
 
     /** A member fails to start with an unknown gate, and versions differ during an upgrade. */
@@ -99,7 +99,7 @@ class EtcdFlagsTest {
         "3.6.17, --feature-gates=InitialCorruptCheck=true, ''",
         "3.7.4, --feature-gates=InitialCorruptCheck=true, --feature-gates=FastLeaseKeepAlive=false",
     })
-    void switchesTheFeatureGatesThatAVersionHas(String version, String one, String other) {
+    void passesOnlySupportedFeatureGates(String version, String one, String other) {
         Map<String, String> gates = Map.of("feature-gates", "InitialCorruptCheck=true,FastLeaseKeepAlive=false");
 
         assertThat(flags(version, gates))
@@ -109,26 +109,26 @@ class EtcdFlagsTest {
 
     @ParameterizedTest
     @CsvSource({"FastLeases=true, choose one of CompactHashCheck", "FastLeaseKeepAlive, write FastLeaseKeepAlive=true"})
-    void refusesFeatureGatesThatNoMemberWouldStartWith(String given, String mend) {
-        assertThatThrownBy(() -> EtcdSettings.of(Map.of("feature-gates", given)))
+    void rejectsInvalidFeatureGates(String input, String hint) {
+        assertThatThrownBy(() -> EtcdSettings.of(Map.of("feature-gates", input)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(mend);
+                .hasMessageContaining(hint);
     }
 
     @Test
-    void refusesABinaryThatIsMissingOrIsSomethingElse() {
-        assertThatThrownBy(() -> Etcd.with("/nowhere/etcd", Map.of()))
+    void rejectsMissingOrNonEtcdBinary() {
+        assertThatThrownBy(() -> TestEtcd.with("/nowhere/etcd", Map.of()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("/nowhere/etcd cannot be run; install etcd")
                 .hasMessageNotContaining("\n");
-        assertThatThrownBy(() -> Etcd.with("java", Map.of()))
+        assertThatThrownBy(() -> TestEtcd.with("java", Map.of()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("is it etcd?");
     }
 
     @Test
-    void refusesAnElectionTimeoutThatEtcdWouldRefuse() {
-        assertThatThrownBy(() -> Etcd.with("etcd", Map.of("heartbeat", "500ms")))
+    void rejectsElectionTimeoutBelowFiveHeartbeats() {
+        assertThatThrownBy(() -> TestEtcd.with("etcd", Map.of("heartbeat", "500ms")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("at least five times the heartbeat (500ms)");
     }

@@ -21,17 +21,17 @@ class EtcdIssueTest {
         "3.7.1, 15220 15247 18089 18667 20221",
         "3.7.0-rc.0, 15220 15247 18089 20221",
     })
-    void showsWhatAVersionNoLongerHas(String version, String shown) {
-        assertThat(shown(version, Set.of())).isEqualTo(shown);
+    void checksIssuesThatDoNotAffectVersion(String version, String checkedIssues) {
+        assertThat(checkedIssues(version, Set.of())).isEqualTo(checkedIssues);
     }
 
     @Test
-    void showsWhatTheUserHasNamed() {
-        assertThat(shown("3.4.23", Set.of(EtcdIssue.OLD_READS))).isEqualTo("18667 22209");
+    void checksIssuesEnabledByUser() {
+        assertThat(checkedIssues("3.4.23", Set.of(EtcdIssue.OLD_READS))).isEqualTo("18667 22209");
     }
 
-    private static String shown(String version, Set<EtcdIssue> named) {
-        return EtcdIssue.shown(EtcdVersion.named(version).orElseThrow(), named).stream()
+    private static String checkedIssues(String version, Set<EtcdIssue> enabledByUser) {
+        return EtcdIssue.checkedIssues(EtcdVersion.tryParse(version).orElseThrow(), enabledByUser).stream()
                 .map(EtcdIssue::toString)
                 .collect(Collectors.joining(" "));
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class EtcdOperatorTest extends OperatorContract {
     @Override
     protected TestedSystem system() {
-        return Etcd.orSkip();
+        return TestEtcd.orSkip();
     }
 
     @Override
@@ -21,12 +21,12 @@ class EtcdOperatorTest extends OperatorContract {
     }
 
     @Test
-    void changesNothingWithoutAMajority() {
-        seesNothingChangedWithoutAMajority();
+    void keepsMembershipWithoutQuorum() {
+        assertMembershipUnchangedWithoutQuorum();
     }
 
     @Override
-    protected String answer(Action action) {
+    protected String expectedResultPattern(Action action) {
         return switch (action) {
             case COMPACT -> "(was already )?compacted (up to|beyond) revision \\d+.*";
             case DEFRAGMENT -> "defragmented from [\\d,]+ to [\\d,]+ bytes";

@@ -21,29 +21,29 @@ class EtcdReleaseTest {
     }
 
     @Test
-    void takesThePublishedImageWhereThereIsNoProgram() {
+    void usesOfficialImageWhenNoBinaryIsInstalled() {
         assertThat(EtcdRelease.image(containers(null, null), program -> false, REGISTRY))
-                .contains(EtcdRelease.PUBLISHED);
+                .contains(EtcdRelease.OFFICIAL_IMAGE);
     }
 
     @Test
-    void namesBothMendsInOneLineWhereNoRegistryAnswers() {
-        SystemOptions open = containers(null, null);
+    void givesBothHintsWhenRegistryIsUnreachable() {
+        SystemOptions options = containers(null, null);
 
-        assertThatThrownBy(() -> EtcdRelease.image(open, program -> false, NO_REGISTRY))
+        assertThatThrownBy(() -> EtcdRelease.image(options, program -> false, NO_REGISTRY))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContainingAll("no such host", "install etcd", "--image")
                 .hasMessageNotContaining("\n");
     }
 
     @Test
-    void takesTheProgramThatIsThere() {
+    void prefersInstalledBinary() {
         assertThat(EtcdRelease.image(containers(null, null), program -> true, NO_REGISTRY))
                 .isEmpty();
     }
 
     @Test
-    void asksNoRegistryWhenAnImageOrAProgramIsNamedAndWhenNoneIsNeeded() {
+    void skipsRegistryUnlessFallbackImageIsNeeded() {
         assertThat(EtcdRelease.image(containers("mine:1", null), program -> false, NO_REGISTRY))
                 .contains("mine:1");
         assertThat(EtcdRelease.image(containers(null, "3.5"), program -> false, NO_REGISTRY))
@@ -53,7 +53,7 @@ class EtcdReleaseTest {
     }
 
     @Test
-    void refusesAProgramBesideAnImage() {
+    void rejectsBinaryCombinedWithImage() {
         SystemOptions both = containers("mine:1", "3.5");
 
         assertThatThrownBy(() -> EtcdRelease.image(both, program -> true, REGISTRY))

@@ -14,85 +14,86 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EtcdReleasesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private EtcdReleases releases;
 
     @BeforeEach
-    void unpackSome() throws IOException {
+    void createFakeReleases() throws IOException {
         for (String version : new String[] {
             "3.4.23", "3.4.30", "3.5.9", "3.5.16", "3.6.1", "3.7.0-rc.10", "3.7.0-rc.2", "notes", "3.5"
         }) {
-            Path program = Files.createDirectories(folder.resolve(version)).resolve("etcd");
+            Path program = Files.createDirectories(directory.resolve(version)).resolve("etcd");
             Files.createFile(program).toFile().setExecutable(true);
         }
-        Files.createDirectories(folder.resolve("3.5.99"));
-        releases = new EtcdReleases(folder);
+        Files.createDirectories(directory.resolve("3.5.99"));
+        releases = new EtcdReleases(directory);
     }
 
     @Test
-    void knowsWhatIsUnpackedOldestFirst() {
+    void listsVersionsOldestFirst() {
         assertThat(releases.versions())
                 .containsExactly("3.4.23", "3.4.30", "3.5.9", "3.5.16", "3.6.1", "3.7.0-rc.2", "3.7.0-rc.10");
-        assertThat(new EtcdReleases(folder.resolve("nowhere")).versions()).isEmpty();
+        assertThat(new EtcdReleases(directory.resolve("nowhere")).versions()).isEmpty();
     }
 
     @Test
-    void takesTheNewestOfAVersionAndAnythingElseAsItIs() {
+    void resolvesVersionToNewestMatchAndKeepsPaths() {
         assertThat(releases.program("3.5"))
-                .isEqualTo(folder.resolve("3.5.16/etcd").toString());
+                .isEqualTo(directory.resolve("3.5.16/etcd").toString());
         assertThat(releases.program("3.5.9"))
-                .isEqualTo(folder.resolve("3.5.9/etcd").toString());
+                .isEqualTo(directory.resolve("3.5.9/etcd").toString());
         assertThat(releases.program("v3.7")).endsWith("3.7.0-rc.10/etcd");
         assertThat(releases.program("3.7.0-rc.2")).endsWith("3.7.0-rc.2/etcd");
         assertThat(releases.program("etcd")).isEqualTo("etcd");
         assertThat(releases.program("/opt/3.5/etcd")).isEqualTo("/opt/3.5/etcd");
         assertThatThrownBy(() -> releases.program("3.3"))
                 .isInstanceOf(EnvironmentException.class)
-                .hasMessageContaining("no etcd 3.3 in " + folder)
+                .hasMessageContaining("no etcd 3.3 in " + directory)
                 .hasMessageContaining("3.4.23, 3.4.30")
                 .hasMessageContaining("build it with .ci/fetch-etcd 3.3 (needs Go)")
                 .hasMessageNotContaining("\n");
     }
 
     @Test
-    void takesTheNewestThatIsNotTooOld() {
+    void resolvesMinimumVersionToNewestPatch() {
         assertThat(releases.program("3.5.9+"))
-                .isEqualTo(folder.resolve("3.5.16/etcd").toString());
+                .isEqualTo(directory.resolve("3.5.16/etcd").toString());
         assertThat(releases.program("3.4.24+"))
-                .isEqualTo(folder.resolve("3.4.30/etcd").toString());
+                .isEqualTo(directory.resolve("3.4.30/etcd").toString());
         assertThatThrownBy(() -> releases.program("3.5.17+"))
                 .isInstanceOf(EnvironmentException.class)
-                .hasMessageContaining("no etcd 3.5 that is 3.5.17 or newer in " + folder)
+                .hasMessageContaining("no etcd 3.5 that is 3.5.17 or newer in " + directory)
                 .hasMessageContaining(".ci/fetch-etcd 3.5 ");
     }
 
     @Test
     void upgradesToTheNewestOfTheNextMinorVersion() {
-        assertThat(upgradeOf("3.4.23")).endsWith("3.5.16/etcd");
-        assertThat(upgradeOf("3.5.26")).endsWith("3.6.1/etcd");
-        assertThat(upgradeOf("3.3.25")).endsWith("3.4.30/etcd");
-        assertThat(upgradeOf("3.6.0")).endsWith("3.6.1/etcd");
-        assertThat(upgradeOf("3.6.1")).isEmpty();
-        assertThat(upgradeOf("3.6.11")).endsWith("3.7.0-rc.10/etcd");
+        assertThat(upgradeTarget("3.4.23")).endsWith("3.5.16/etcd");
+        assertThat(upgradeTarget("3.5.26")).endsWith("3.6.1/etcd");
+        assertThat(upgradeTarget("3.3.25")).endsWith("3.4.30/etcd");
+        assertThat(upgradeTarget("3.6.0")).endsWith("3.6.1/etcd");
+        assertThat(upgradeTarget("3.6.1")).isEmpty();
+        assertThat(upgradeTarget("3.6.11")).endsWith("3.7.0-rc.10/etcd");
     }
 
     /** Upgrading to 3.6 from a release before 3.5.26 resurrects removed members. */
     @Test
-    void upgradesWithinTheMinorVersionFirstWhereEtcdAsksForIt() {
-        assertThat(upgradeOf("3.5.9")).endsWith("3.5.16/etcd");
-        assertThat(upgradeOf("3.5.16")).isEmpty();
+    void upgradesToPatchReleaseFirstWhenEtcdRequiresIt() {
+        assertThat(upgradeTarget("3.5.9")).endsWith("3.5.16/etcd");
+        assertThat(upgradeTarget("3.5.16")).isEmpty();
     }
 
     @Test
-    void looksWhereItIsTold() {
-        assertThat(EtcdReleases.folder(Map.of("SCHISM_ETCD_DIR", "/x", "XDG_CACHE_HOME", "/y")))
+    void readsCacheDirectoryFromEnvironment() {
+        assertThat(EtcdReleases.directory(Map.of("SCHISM_ETCD_DIR", "/x", "XDG_CACHE_HOME", "/y")))
                 .isEqualTo(Path.of("/x"));
-        assertThat(EtcdReleases.folder(Map.of("XDG_CACHE_HOME", "/y"))).isEqualTo(Path.of("/y/schism/etcd"));
-        assertThat(EtcdReleases.folder(Map.of())).endsWithRaw(Path.of(".cache/schism/etcd"));
+        assertThat(EtcdReleases.directory(Map.of("XDG_CACHE_HOME", "/y"))).isEqualTo(Path.of("/y/schism/etcd"));
+        assertThat(EtcdReleases.directory(Map.of())).endsWithRaw(Path.of(".cache/schism/etcd"));
     }
 
-    private String upgradeOf(String version) {
-        return releases.upgradeOf(EtcdVersion.named(version).orElseThrow()).orElse("");
+    private String upgradeTarget(String version) {
+        return releases.upgradeTarget(EtcdVersion.tryParse(version).orElseThrow())
+                .orElse("");
     }
 }

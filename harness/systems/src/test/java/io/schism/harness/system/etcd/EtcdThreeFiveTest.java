@@ -9,6 +9,6 @@ class EtcdThreeFiveTest extends SystemContract {
     @Override
     protected TestedSystem system() {
         NeedsEtcd.version("3.5");
-        return Etcd.with("3.5", Map.of());
+        return TestEtcd.with("3.5", Map.of());
     }
 }

@@ -18,7 +18,7 @@ import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Replica;
@@ -46,40 +46,40 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a real three-member cluster with mutual TLS between peers and with clients. */
 @Timeout(600)
 class EtcdTlsTest {
-    private static final Duration CALL = Duration.ofSeconds(20);
-    private static final Duration QUESTION = Duration.ofSeconds(3);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
     @RegisterExtension
     static final SharedCluster<LocalEnvironment> CLUSTER = new SharedCluster<>(
-            () -> Etcd.orSkip(Map.of("tls", "mutual")),
+            () -> TestEtcd.orSkip(Map.of("tls", "mutual")),
             directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
 
     private TestedSystem etcd;
     private LocalEnvironment cluster;
-    private Path folder;
+    private Path tlsDirectory;
 
     @BeforeEach
-    void look() {
+    void setUp() {
         etcd = CLUSTER.system();
         cluster = CLUSTER.environment();
-        folder = CLUSTER.directory().resolve("tls");
+        tlsDirectory = CLUSTER.directory().resolve("tls");
     }
 
     @Test
-    void servesWhoeverHasACertificate() {
-        try (Session session = etcd.stores(cluster, CALL).open(0)) {
-            KeyValue keys = session.ability(KeyValue.class).orElseThrow();
+    void servesClientWithCertificate() {
+        try (Session session = etcd.sessionFactory(cluster, CALL_TIMEOUT).open(0)) {
+            KeyValue keys = session.capability(KeyValue.class).orElseThrow();
 
             keys.put("key", "value");
 
             assertThat(keys.get("key")).map(KeyValue.Versioned::value).contains("value");
-            assertThat(session.ability(Replica.class).orElseThrow().standing().node())
+            assertThat(session.capability(Replica.class).orElseThrow().status().node())
                     .isEqualTo("n1");
         }
     }
 
     @Test
-    void operatorsHaveACertificateToo() {
+    void adminRequestsUseCertificate() {
         assertThat(etcd.membership(cluster).orElseThrow().members()).isEqualTo(cluster.nodes());
         assertThat(etcd.admin(cluster)
                         .orElseThrow()
@@ -88,21 +88,21 @@ class EtcdTlsTest {
     }
 
     @Test
-    void refusesAClientWithoutACertificate() throws Exception {
-        refuses(Optional.of(
+    void rejectsClientWithoutCertificate() throws Exception {
+        assertRejected(Optional.of(
                 GrpcSslContexts.configure(SslContextBuilder.forClient().trustManager(authority()), SslProvider.JDK)
                         .build()));
     }
 
     @Test
-    void refusesAClientThatSpeaksPlainly() {
-        refuses(Optional.empty());
+    void rejectsPlaintextClient() {
+        assertRejected(Optional.empty());
     }
 
-    private void refuses(Optional<SslContext> tls) {
+    private void assertRejected(Optional<SslContext> tls) {
         Node node = cluster.nodes().get(0);
         try (PinnedChannel channel =
-                PinnedChannel.open(cluster.clientAddress(node), QUESTION, EtcdErrors::kindOf, tls)) {
+                PinnedChannel.open(cluster.clientAddress(node), PROBE_TIMEOUT, EtcdErrors::kindOf, tls)) {
             assertThat(catchThrowableOfType(
                                     StoreException.class,
                                     () -> channel.call(
@@ -116,8 +116,8 @@ class EtcdTlsTest {
     }
 
     @Test
-    void keepsItsKeysFromOthers() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    void restrictsKeyFilesToOwner() throws IOException {
+        try (Stream<Path> files = Files.list(tlsDirectory)) {
             assertThat(files)
                     .hasSize(3 + 3 * 4)
                     .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -129,17 +129,17 @@ class EtcdTlsTest {
      * Peer connections are encrypted but still pass through the proxies, so each link can be partitioned and healed.
      */
     @Test
-    void isSplitLikeAPlainCluster() {
+    void supportsPartitionsWithTls() {
         Node leader = CLUSTER.awaitReady();
         List<Link> links = cluster.nodes().stream()
                 .filter(node -> !node.equals(leader))
                 .flatMap(node -> Stream.of(new Link(leader, node), new Link(node, leader)))
                 .toList();
-        try (Imposed cut = cluster.network().impose(new LinkImpairment.Drop(), links)) {
+        try (ActiveLinkImpairment cut = cluster.network().impair(new LinkImpairment.Drop(), links)) {
             Await.until(
                     "a new leader",
-                    SharedCluster.READY,
-                    () -> etcd.leader(cluster, QUESTION).filter(other -> !other.equals(leader)));
+                    SharedCluster.READY_TIMEOUT,
+                    () -> etcd.leader(cluster, PROBE_TIMEOUT).filter(other -> !other.equals(leader)));
             assertThat(cut.affected()).isPositive();
         }
         CLUSTER.awaitReady();
@@ -149,7 +149,7 @@ class EtcdTlsTest {
     }
 
     private X509Certificate authority() throws IOException, CertificateException {
-        try (InputStream in = Files.newInputStream(folder.resolve("ca.pem"))) {
+        try (InputStream in = Files.newInputStream(tlsDirectory.resolve("ca.pem"))) {
             return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
         }
     }

@@ -21,9 +21,9 @@ class EtcdTypeTest {
         "3.5.13, register, 'requires --workload kubernetes, not register'",
         "3.5.13, kubernetes, 'cannot find /nowhere/kube-apiserver'"
     })
-    void saysWhatApiServersNeed(String version, String workload, String message, @TempDir Path folder)
+    void reportsUnmetApiServerRequirements(String version, String workload, String message, @TempDir Path directory)
             throws IOException {
-        Path etcd = Files.writeString(folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: " + version + "\n");
+        Path etcd = Files.writeString(directory.resolve("etcd"), "#!/bin/sh\necho etcd Version: " + version + "\n");
         Files.setPosixFilePermissions(etcd, PosixFilePermissions.fromString("rwx------"));
         SystemOptions options = new SystemOptions(
                 Map.of("api-server", "/nowhere/kube-apiserver"),

@@ -11,6 +11,6 @@ public final class NeedsEtcd {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
         assumeTrue(
                 releases.versions().stream().anyMatch(each -> each.startsWith(version + ".")),
-                () -> "needs an etcd " + version + " in " + releases.folder() + " (.ci/fetch-etcd " + version + ")");
+                () -> "needs an etcd " + version + " in " + releases.directory() + " (.ci/fetch-etcd " + version + ")");
     }
 }

@@ -22,63 +22,63 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RangeStreamTest {
-    private static RangeResponse part(String... keys) {
-        RangeResponse.Builder part = RangeResponse.newBuilder();
+    private static RangeResponse chunk(String... keys) {
+        RangeResponse.Builder chunk = RangeResponse.newBuilder();
         for (String key : keys) {
-            part.addKvsBuilder().setKey(Bytes.of(key));
+            chunk.addKvsBuilder().setKey(Bytes.of(key));
         }
-        return part.build();
+        return chunk.build();
     }
 
     @Test
-    void joinsThePartsAtTheRevisionThatTheLastOneSays() {
-        RangeResponse last = part("c").toBuilder()
+    void mergesChunksAtRevisionOfLastChunk() {
+        RangeResponse last = chunk("c").toBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(7))
                 .build();
 
-        Ranges.View view = RangeStream.joined(List.of(part("a", "b"), last));
+        Ranges.View view = RangeStream.merge(List.of(chunk("a", "b"), last));
 
         assertThat(view.revision()).isEqualTo(7);
         assertThat(view.entries()).extracting(Ranges.Entry::key).containsExactly("a", "b", "c");
     }
 
     @Test
-    void takesNoStreamWithoutItsLastPartForAList() {
-        assertThatThrownBy(() -> RangeStream.joined(List.of(part("a", "b")))).isInstanceOf(StoreException.class);
+    void rejectsStreamWithoutFinalChunk() {
+        assertThatThrownBy(() -> RangeStream.merge(List.of(chunk("a", "b")))).isInstanceOf(StoreException.class);
     }
 
     @Test
-    void isOfferedWhereEveryMemberHasIt() {
+    void isNotOfferedBeforeVersion37() {
         NeedsEtcd.version("3.6");
-        assertThat(Etcd.with("3.6", Map.of()).abilities()).doesNotContain(StreamedRanges.class);
+        assertThat(TestEtcd.with("3.6", Map.of()).capabilities()).doesNotContain(StreamedRanges.class);
     }
 
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    class OfARealMember {
+    class AgainstRealMember {
         @RegisterExtension
         final SharedCluster<LocalEnvironment> cluster = new SharedCluster<>(
                 () -> {
                     NeedsEtcd.version("3.7");
-                    return Etcd.with("3.7", Map.of());
+                    return TestEtcd.with("3.7", Map.of());
                 },
                 directory -> LocalEnvironment.create(LocalLayout.of(1, directory)));
 
         @Test
-        void equalsTheRangeAtOnce() {
+        void matchesUnaryRange() {
             cluster.awaitReady();
             try (Session session = cluster.system()
-                    .stores(cluster.environment(), Duration.ofSeconds(20))
+                    .sessionFactory(cluster.environment(), Duration.ofSeconds(20))
                     .open(0)) {
-                KeyValue store = session.need(KeyValue.class);
+                KeyValue store = session.require(KeyValue.class);
                 for (int i = 0; i < 50; i++) {
                     store.put("s/" + i, "v" + i);
                 }
                 store.put("t", "outside the prefix");
 
-                Ranges.View streamed = session.need(StreamedRanges.class).stream("s/");
+                Ranges.View streamed = session.require(StreamedRanges.class).stream("s/");
 
-                assertThat(streamed).isEqualTo(session.need(Ranges.class).prefix("s/"));
+                assertThat(streamed).isEqualTo(session.require(Ranges.class).prefix("s/"));
                 assertThat(streamed.entries()).hasSize(50);
             }
         }

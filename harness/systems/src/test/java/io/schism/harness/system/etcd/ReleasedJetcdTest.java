@@ -8,8 +8,8 @@ import io.schism.harness.system.TestedSystem;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
-import io.schism.workloads.client.Stores;
 import io.schism.workloads.client.Transactions;
 import java.net.InetSocketAddress;
 import java.net.URLClassLoader;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ReleasedJetcdTest {
     @Test
-    void isThatVersionAndApartFromTheHarness() throws Exception {
+    void loadsReleasedVersionInIsolation() throws Exception {
         try (URLClassLoader loader = (URLClassLoader) ReleasedJetcd.loader()) {
             Class<?> client = loader.loadClass("io.etcd.jetcd.Client");
             Class<?> ownChannel = loader.loadClass("io.grpc.ManagedChannel");
@@ -34,18 +34,18 @@ class ReleasedJetcdTest {
                     .endsWith("jetcd-core-0.8.2.jar");
             assertThat(client.getClassLoader()).isSameAs(loader);
             assertThat(ownChannel).isNotSameAs(io.grpc.ManagedChannel.class);
-            assertThat(loader.loadClass(Stores.class.getName())).isSameAs(Stores.class);
+            assertThat(loader.loadClass(SessionFactory.class.getName())).isSameAs(SessionFactory.class);
             assertThatThrownBy(() -> loader.loadClass(EtcdSystem.class.getName()))
                     .isInstanceOf(ClassNotFoundException.class);
         }
     }
 
     @Test
-    void aMemberThatIsNotThereIsNoFailure() {
-        Stores stores =
+    void treatsUnreachableMemberAsIndeterminate() {
+        SessionFactory stores =
                 ReleasedJetcd.stores(List.of(new InetSocketAddress("127.0.0.1", 1)), Duration.ofMillis(300), true);
         try (Session session = stores.open(0)) {
-            KeyValue store = session.ability(KeyValue.class).orElseThrow();
+            KeyValue store = session.capability(KeyValue.class).orElseThrow();
 
             StoreException error = catchThrowableOfType(StoreException.class, () -> store.put("k", "v"));
 
@@ -54,11 +54,11 @@ class ReleasedJetcdTest {
     }
 
     @Test
-    void offersWhatItHasAndRefusesWeakReads() {
-        TestedSystem system = Etcd.orSkip(Map.of("client", "jetcd-0.8.2"));
+    void offersItsCapabilitiesAndRejectsSerializableReads() {
+        TestedSystem system = TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2"));
 
-        assertThat(system.abilities()).contains(Transactions.class).doesNotContain(Leases.class);
-        assertThatThrownBy(() -> Etcd.orSkip(Map.of("client", "jetcd-0.8.2", "read", "serializable")))
+        assertThat(system.capabilities()).contains(Transactions.class).doesNotContain(Leases.class);
+        assertThatThrownBy(() -> TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2", "read", "serializable")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("client=pinned");
     }

@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses responses recorded from Kubernetes 1.37.3. */
 class ApiObjectTest {
-    private static final String A = ApiObject.KEYS + "a";
+    private static final String A = ApiObject.KEY_PREFIX + "a";
 
     @Test
-    void takesTheRevisionOfAWriteFromItsAnswer() throws IOException {
+    void readsRevisionFromWriteResponse() throws IOException {
         Map<String, @Nullable Object> created = Json.object(recorded("created.json"));
         Map<String, @Nullable Object> deleted = Json.object(recorded("deleted.json"));
 
@@ -35,10 +35,11 @@ class ApiObjectTest {
     }
 
     @Test
-    void tellsTheEventsOfAWatchAndItsBookmark() throws IOException {
-        List<Batch> told = recorded("watch.jsonl").lines().map(ApiObject::told).toList();
+    void parsesWatchEventsAndBookmark() throws IOException {
+        List<Batch> batches =
+                recorded("watch.jsonl").lines().map(ApiObject::parseWatchLine).toList();
 
-        assertThat(told)
+        assertThat(batches)
                 .containsExactly(
                         event(put("a", "v3", 87, false)),
                         event(put("b", "v5", 89, true)),
@@ -48,7 +49,7 @@ class ApiObjectTest {
 
     private static Event put(String name, String value, long revision, boolean created) {
         return new Event(
-                ApiObject.KEYS + name,
+                ApiObject.KEY_PREFIX + name,
                 Optional.of(new Versioned(value, 0, revision)),
                 revision,
                 created,
@@ -60,17 +61,17 @@ class ApiObjectTest {
     }
 
     @Test
-    void knowsThatAWatchBeganTooLate() throws IOException {
+    void reportsCompactedWhenWatchHasExpired() throws IOException {
         String status = recorded("expired.json").strip();
         for (String line : List.of(status, "{\"type\":\"ERROR\",\"object\":" + status + "}")) {
-            StoreException ended = catchThrowableOfType(StoreException.class, () -> ApiObject.told(line));
-            assertThat(ended.kind()).isEqualTo(Kind.COMPACTED);
+            StoreException failure = catchThrowableOfType(StoreException.class, () -> ApiObject.parseWatchLine(line));
+            assertThat(failure.kind()).isEqualTo(Kind.COMPACTED);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"400, true", "403, true", "410, true", "429, true", "500, false", "503, false", "504, false"})
-    void takesAWriteForUndoneOnlyWhenTheServerRefusedIt(int status, boolean definite) {
+    void treatsWriteAsFailedOnlyWhenServerRejectedIt(int status, boolean definite) {
         assertThat(ApiObject.error(status, Map.of("message", "why")).definite()).isEqualTo(definite);
     }
 

@@ -15,7 +15,7 @@ import io.schism.nemesis.target.ApiServerControl.Signal;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.workloads.client.GuardedObjects;
-import io.schism.workloads.client.GuardedObjects.Attempt;
+import io.schism.workloads.client.GuardedObjects.WriteResult;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Pages;
 import io.schism.workloads.client.Ranges;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ApiServersTest {
     private static final String PROGRAM = "kube-apiserver";
-    private static final Duration CALL = Duration.ofSeconds(20);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     @RegisterExtension
     final SharedCluster<LocalEnvironment> cluster = new SharedCluster<>(
@@ -55,42 +55,47 @@ class ApiServersTest {
             directory -> LocalEnvironment.create(LocalLayout.of(1, directory)));
 
     @Test
-    void doesWhatTheWorkloadAsksFor() {
+    void supportsAllWorkloadOperations() {
         cluster.awaitReady();
-        try (Session session =
-                cluster.system().stores(cluster.environment(), CALL).open(0)) {
-            GuardedObjects objects = session.need(GuardedObjects.class);
+        try (Session session = cluster.system()
+                .sessionFactory(cluster.environment(), CALL_TIMEOUT)
+                .open(0)) {
+            GuardedObjects objects = session.require(GuardedObjects.class);
 
-            Attempt created = objects.create(ApiObject.KEYS + "a", "v1", 0);
-            Attempt again = objects.create(ApiObject.KEYS + "a", "v2", 0);
-            Attempt updated = objects.update(ApiObject.KEYS + "a", "v3", created.revision());
-            Attempt late = objects.update(ApiObject.KEYS + "a", "v4", created.revision());
-            objects.create(ApiObject.KEYS + "b", "v5", 0);
-            objects.create(ApiObject.KEYS + "c", "v6", 0);
-            Attempt lateDeletion = objects.delete(ApiObject.KEYS + "a", created.revision());
-            Ranges.View streamed = session.need(StreamedRanges.class).stream(ApiObject.KEYS);
-            Pages.Page first = session.need(Pages.class).page(ApiObject.KEYS, "", 2, 0);
-            Attempt deleted = objects.delete(ApiObject.KEYS + "a", updated.revision());
-            Pages.Page second = session.need(Pages.class)
-                    .page(ApiObject.KEYS, ApiObject.KEYS + "b", 2, first.view().revision());
+            WriteResult created = objects.create(ApiObject.KEY_PREFIX + "a", "v1", 0);
+            WriteResult again = objects.create(ApiObject.KEY_PREFIX + "a", "v2", 0);
+            WriteResult updated = objects.update(ApiObject.KEY_PREFIX + "a", "v3", created.revision());
+            WriteResult late = objects.update(ApiObject.KEY_PREFIX + "a", "v4", created.revision());
+            objects.create(ApiObject.KEY_PREFIX + "b", "v5", 0);
+            objects.create(ApiObject.KEY_PREFIX + "c", "v6", 0);
+            WriteResult lateDeletion = objects.delete(ApiObject.KEY_PREFIX + "a", created.revision());
+            Ranges.View streamed = session.require(StreamedRanges.class).stream(ApiObject.KEY_PREFIX);
+            Pages.Page first = session.require(Pages.class).page(ApiObject.KEY_PREFIX, "", 2, 0);
+            WriteResult deleted = objects.delete(ApiObject.KEY_PREFIX + "a", updated.revision());
+            Pages.Page second = session.require(Pages.class)
+                    .page(
+                            ApiObject.KEY_PREFIX,
+                            ApiObject.KEY_PREFIX + "b",
+                            2,
+                            first.view().revision());
 
-            assertThat(created.done()).isTrue();
-            assertThat(again.done()).isFalse();
+            assertThat(created.applied()).isTrue();
+            assertThat(again.applied()).isFalse();
             assertThat(updated.revision()).isGreaterThan(created.revision());
             Versioned newest = new Versioned("v3", 0, updated.revision());
-            assertThat(late).isEqualTo(Attempt.refused(Optional.of(newest)));
+            assertThat(late).isEqualTo(WriteResult.rejected(Optional.of(newest)));
             assertThat(lateDeletion).isEqualTo(late);
             assertThat(deleted.revision())
                     .isGreaterThan(first.view().revision())
-                    .isLessThanOrEqualTo(objects.newest(ApiObject.KEYS));
+                    .isLessThanOrEqualTo(objects.currentRevision(ApiObject.KEY_PREFIX));
             assertThat(streamed.entries()).extracting(Ranges.Entry::key).containsExactly(keys("a", "b", "c"));
             assertThat(streamed.entries().get(0).value()).isEqualTo(newest);
             assertThat(first.view().entries()).extracting(Ranges.Entry::key).containsExactly(keys("a", "b"));
             assertThat(first.more()).isTrue();
             assertThat(second.view().entries()).extracting(Ranges.Entry::key).containsExactly(keys("c"));
             assertThat(second.more()).isFalse();
-            assertThat(told(session, created.revision(), deleted.revision()))
-                    .extracting(event -> event.key().substring(ApiObject.KEYS.length())
+            assertThat(watchEvents(session, created.revision(), deleted.revision()))
+                    .extracting(event -> event.key().substring(ApiObject.KEY_PREFIX.length())
                             + event.value().map(Versioned::value).orElse("-")
                             + event.created())
                     .containsExactly("av3false", "bv5true", "cv6true", "a-false");
@@ -98,7 +103,7 @@ class ApiServersTest {
     }
 
     @Test
-    void answersNothingWhilePausedAndComesBackAfterAKill() {
+    void isUnhealthyWhilePausedAndRestartsAfterKill() {
         cluster.awaitReady();
         Node node = new Node("n1");
         ApiServerControl servers = cluster.system().apiServerControl().orElseThrow();
@@ -118,11 +123,11 @@ class ApiServersTest {
     }
 
     @Test
-    void goesWithItsFiles() throws IOException {
+    void removesProcessesAndFilesOnClose() throws IOException {
         cluster.awaitReady();
         assertThat(files()).isNotEmpty();
 
-        cluster.system().conclude();
+        cluster.system().finish();
 
         assertThat(files()).isEmpty();
         assertThat(ProcessHandle.current().descendants().map(each -> each.info().command()))
@@ -132,22 +137,22 @@ class ApiServersTest {
     }
 
     private static List<Path> files() throws IOException {
-        String ours = "schism-api-" + ProcessHandle.current().pid() + "-";
+        String prefix = "schism-api-" + ProcessHandle.current().pid() + "-";
         try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-            return all.filter(path -> path.getFileName().toString().startsWith(ours))
+            return all.filter(path -> path.getFileName().toString().startsWith(prefix))
                     .toList();
         }
     }
 
     private static String[] keys(String... names) {
-        return List.of(names).stream().map(ApiObject.KEYS::concat).toArray(String[]::new);
+        return List.of(names).stream().map(ApiObject.KEY_PREFIX::concat).toArray(String[]::new);
     }
 
     /** Returns the events after revision {@code after}, watching until revision {@code upTo} has been delivered. */
-    private static List<Event> told(Session session, long after, long upTo) {
+    private static List<Event> watchEvents(Session session, long after, long upTo) {
         List<Event> events = new ArrayList<>();
-        long end = System.nanoTime() + CALL.toNanos();
-        try (Watches.Watch watch = session.need(Watches.class).watch(ApiObject.KEYS, after + 1, true)) {
+        long end = System.nanoTime() + CALL_TIMEOUT.toNanos();
+        try (Watches.Watch watch = session.require(Watches.class).watch(ApiObject.KEY_PREFIX, after + 1, true)) {
             for (long revision = after; revision < upTo; ) {
                 assertThat(System.nanoTime())
                         .as("the watch delivered %s", events)

@@ -13,7 +13,7 @@ class ScriptsTest {
     Path directory;
 
     @Test
-    void prefersAnExecutableInTheWorkingDirectoryToThePath() throws IOException {
+    void prefersExecutableInWorkingDirectoryOverPath() throws IOException {
         Path echo = Files.createFile(directory.resolve("echo"));
         assertThat(Scripts.resolve("echo", directory)).isEqualTo("echo");
 
@@ -22,7 +22,7 @@ class ScriptsTest {
     }
 
     @Test
-    void resolvesAFileThatIsNotExecutableSoThatTheHintNamesIt() throws IOException {
+    void resolvesNonExecutableFileWhenNotOnPath() throws IOException {
         Path node = Files.createFile(directory.resolve("my_node.py"));
 
         assertThat(Scripts.resolve("my_node.py", directory)).isEqualTo(node.toString());

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TopologyTest {
     @ParameterizedTest
     @CsvSource({"GRID,  n2 n4", "LINE,  n2", "TREE,  n2 n3", "TREE3, n2 n3 n4", "TOTAL, n2 n3 n4 n5 n6 n7 n8 n9"})
-    void givesTheFirstNodeItsNeighbours(Topology topology, String neighbours) {
-        assertThat(topology.of(List.of("n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9")))
+    void computesNeighboursOfFirstNode(Topology topology, String neighbours) {
+        assertThat(topology.neighbours(List.of("n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9")))
                 .containsEntry("n1", List.of(neighbours.split(" ")));
     }
 }

@@ -30,8 +30,8 @@ final class SoloNode {
     private SoloNode(Optional<Path> file) throws IOException {
         if (file.isPresent() && Files.exists(file.get())) {
             for (String line : Files.readAllLines(file.get())) {
-                String[] words = line.split(" ");
-                values.put(words[0], words[1]);
+                String[] tokens = line.split(" ");
+                values.put(tokens[0], tokens[1]);
             }
         }
         journal = file.isEmpty()
@@ -43,10 +43,10 @@ final class SoloNode {
     /** Starts the server. Arguments: address, port, and an optional journal path. */
     public static void main(String[] arguments) throws IOException {
         SoloNode node = new SoloNode(arguments.length > 2 ? Optional.of(Path.of(arguments[2])) : Optional.empty());
-        try (ServerSocket door =
+        try (ServerSocket server =
                 new ServerSocket(Integer.parseInt(arguments[1]), 64, InetAddress.getByName(arguments[0]))) {
             while (true) {
-                Socket client = door.accept();
+                Socket client = server.accept();
                 new Thread(() -> node.serve(client)).start();
             }
         }
@@ -59,7 +59,7 @@ final class SoloNode {
                 BufferedWriter out =
                         new BufferedWriter(new OutputStreamWriter(client.getOutputStream(), StandardCharsets.UTF_8))) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                out.write(answer(line.split(" ")) + "\n");
+                out.write(handle(line.split(" ")) + "\n");
                 out.flush();
             }
         } catch (IOException gone) {
@@ -67,13 +67,13 @@ final class SoloNode {
         }
     }
 
-    private synchronized String answer(String[] words) {
-        String key = words[1];
-        return switch (words[0]) {
+    private synchronized String handle(String[] tokens) {
+        String key = tokens[1];
+        return switch (tokens[0]) {
             case "get" -> values.containsKey(key) ? "= " + values.get(key) : "none";
-            case "put" -> write(key, words[2]);
-            case "cas" -> words[2].equals(values.get(key)) ? write(key, words[3]) : "no";
-            default -> throw new IllegalArgumentException(words[0]);
+            case "put" -> write(key, tokens[2]);
+            case "cas" -> tokens[2].equals(values.get(key)) ? write(key, tokens[3]) : "no";
+            default -> throw new IllegalArgumentException(tokens[0]);
         };
     }
 

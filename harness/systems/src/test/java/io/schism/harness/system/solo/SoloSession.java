@@ -22,47 +22,47 @@ import org.jspecify.annotations.Nullable;
  */
 final class SoloSession implements Session, KeyValue {
     private final InetSocketAddress address;
-    private final int millis;
+    private final int timeoutMillis;
     private volatile @Nullable Socket connection;
 
     SoloSession(InetSocketAddress address, Duration deadline) {
         this.address = address;
-        this.millis = (int) deadline.toMillis();
+        this.timeoutMillis = (int) deadline.toMillis();
     }
 
     @Override
-    public <T> Optional<T> ability(Class<T> type) {
+    public <T> Optional<T> capability(Class<T> type) {
         return type == KeyValue.class ? Optional.of(type.cast(this)) : Optional.empty();
     }
 
     @Override
     public Optional<Versioned> get(String key) {
-        String answer = ask("get " + key);
-        return answer.equals("none") ? Optional.empty() : Optional.of(new Versioned(answer.substring(2), 0, 0));
+        String response = send("get " + key);
+        return response.equals("none") ? Optional.empty() : Optional.of(new Versioned(response.substring(2), 0, 0));
     }
 
     @Override
     public long put(String key, String value) {
-        ask("put " + key + " " + value);
+        send("put " + key + " " + value);
         return 0;
     }
 
     @Override
     public boolean compareAndSet(String key, String expected, String replacement) {
-        return ask("cas " + key + " " + expected + " " + replacement).equals("ok");
+        return send("cas " + key + " " + expected + " " + replacement).equals("ok");
     }
 
-    private String ask(String request) {
+    private String send(String request) {
         Socket socket = connected();
         try {
             socket.getOutputStream().write((request + "\n").getBytes(StandardCharsets.UTF_8));
             // Each request has exactly one response, so the buffered reader cannot consume a later one.
-            String answer = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+            String response = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
                     .readLine();
-            if (answer == null) {
+            if (response == null) {
                 throw new IOException("the server closed the connection");
             }
-            return answer;
+            return response;
         } catch (IOException e) {
             close();
             throw new StoreException(
@@ -77,8 +77,8 @@ final class SoloSession implements Session, KeyValue {
         }
         Socket socket = new Socket();
         try {
-            socket.connect(address, millis);
-            socket.setSoTimeout(millis);
+            socket.connect(address, timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
             socket.setTcpNoDelay(true);
             connection = socket;
             return socket;

@@ -1,8 +1,8 @@
 package io.schism.harness.system.solo;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.Launch;
-import io.schism.harness.environment.Site;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.Node;
@@ -34,7 +34,7 @@ record SoloSystem(Settings settings) implements TestedSystem {
     }
 
     @Override
-    public Launch launch(Site site, List<Site> all) {
+    public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx32m",
@@ -45,7 +45,7 @@ record SoloSystem(Settings settings) implements TestedSystem {
         if (settings.get(SoloType.JOURNAL)) {
             command.add(Path.of(site.dataDirectory(), "journal").toString());
         }
-        return new Launch(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
+        return new LaunchSpec(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
     }
 
     @Override
@@ -58,7 +58,7 @@ record SoloSystem(Settings settings) implements TestedSystem {
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
         try (Session session = session(environment.clientAddress(node), deadline)) {
-            var unused = session.ability(KeyValue.class).orElseThrow().get("healthy");
+            var unused = session.capability(KeyValue.class).orElseThrow().get("healthy");
             return true;
         } catch (StoreException silent) {
             return false;
@@ -66,7 +66,7 @@ record SoloSystem(Settings settings) implements TestedSystem {
     }
 
     @Override
-    public Set<Class<?>> abilities() {
+    public Set<Class<?>> capabilities() {
         return Set.of(KeyValue.class);
     }
 

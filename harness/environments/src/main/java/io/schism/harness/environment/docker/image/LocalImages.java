@@ -6,7 +6,7 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Image;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.Launch;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.ScratchFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * changes with its content. Thread-safe.
  */
 public final class LocalImages {
-    static final String FAMILY = "schism/";
+    static final String REPOSITORY_PREFIX = "schism/";
 
     private final DockerClient client;
     private final Consumer<String> progress;
@@ -43,8 +43,8 @@ public final class LocalImages {
     }
 
     /** Returns the sidecar image, building it if necessary. */
-    public String pod() {
-        return built(PodRecipe.pod());
+    public String sidecar() {
+        return buildIfMissing(SidecarImage.spec());
     }
 
     /**
@@ -54,35 +54,35 @@ public final class LocalImages {
      * @param systems local binaries of the systems under test, keyed by their paths in the image
      */
     public String harness(Class<?> main, Map<String, Path> systems) {
-        return built(HarnessRecipe.harness(main, systems));
+        return buildIfMissing(HarnessImage.spec(main, systems));
     }
 
     /** Returns the command that runs the shaper in the sidecar image. */
     public static String shaper() {
-        return PodRecipe.SHAPER;
+        return SidecarImage.SHAPER;
     }
 
     /**
-     * Translates a local command line for an image built from a {@link Recipe}. Native programs are invoked by name;
+     * Translates a local command line for an image built from a {@link ImageSpec}. Native programs are invoked by name;
      * {@code java} and its class path are mapped to their paths in the image.
      */
-    public static Launch inImage(Launch here) {
-        List<String> command = new ArrayList<>(here.command());
+    public static LaunchSpec inImage(LaunchSpec localLaunch) {
+        List<String> command = new ArrayList<>(localLaunch.command());
         String program = Path.of(command.get(0)).getFileName().toString();
-        command.set(0, program.equals("java") ? Recipe.RUNTIME + "/bin/java" : program);
-        Map<String, String> environment = new HashMap<>(here.environment());
-        environment.computeIfPresent("CLASSPATH", (name, path) -> Recipe.classPathInImage());
-        return new Launch(command, environment, here.files());
+        command.set(0, program.equals("java") ? ImageSpec.RUNTIME + "/bin/java" : program);
+        Map<String, String> environment = new HashMap<>(localLaunch.environment());
+        environment.computeIfPresent("CLASSPATH", (name, path) -> ImageSpec.classPathInImage());
+        return new LaunchSpec(command, environment, localLaunch.files());
     }
 
     /** Lists the Schism images in the engine. */
-    public List<Built> list() {
-        List<Built> images = new ArrayList<>();
+    public List<ImageInfo> list() {
+        List<ImageInfo> images = new ArrayList<>();
         for (Image image : client.listImagesCmd().exec()) {
             String[] tags = image.getRepoTags();
             for (String tag : tags == null ? new String[0] : tags) {
-                if (tag.startsWith(FAMILY)) {
-                    images.add(new Built(tag, image.getSize()));
+                if (tag.startsWith(REPOSITORY_PREFIX)) {
+                    images.add(new ImageInfo(tag, image.getSize()));
                 }
             }
         }
@@ -90,49 +90,49 @@ public final class LocalImages {
     }
 
     /** Removes all Schism images that no container uses, and returns the removed images. */
-    public List<Built> removeAll() {
-        List<Built> gone = new ArrayList<>();
-        for (Built image : list()) {
+    public List<ImageInfo> removeAll() {
+        List<ImageInfo> removed = new ArrayList<>();
+        for (ImageInfo image : list()) {
             try {
                 client.removeImageCmd(image.reference()).exec();
-                gone.add(image);
+                removed.add(image);
             } catch (DockerException inUse) {
                 progress.accept("kept " + image.reference() + ": "
                         + String.valueOf(inUse.getMessage()).strip());
             }
         }
-        return gone;
+        return removed;
     }
 
     /** Builds the image unless the engine already has it, and returns its reference. */
-    public synchronized String built(Recipe recipe) {
+    public synchronized String buildIfMissing(ImageSpec spec) {
         try {
-            client.inspectImageCmd(recipe.reference()).exec();
-            return recipe.reference();
-        } catch (NotFoundException absent) {
-            progress.accept("building image " + recipe.reference() + " (" + recipe.contents() + ")");
+            client.inspectImageCmd(spec.reference()).exec();
+            return spec.reference();
+        } catch (NotFoundException e) {
+            progress.accept("building image " + spec.reference() + " (" + spec.description() + ")");
         }
         Path archive = null;
         try {
             archive = ScratchFiles.file("image", ".tar");
             try (OutputStream out = Files.newOutputStream(archive)) {
-                recipe.filesystem().writeTo(out);
+                spec.filesystem().writeTo(out);
             }
             try (InputStream in = Files.newInputStream(archive)) {
                 client.buildImageCmd(in)
-                        .withTags(Set.of(recipe.reference()))
+                        .withTags(Set.of(spec.reference()))
                         .start()
                         .awaitImageId();
             }
-            return recipe.reference();
+            return spec.reference();
         } catch (IOException | DockerException | DockerClientException e) {
-            throw new EnvironmentException("cannot build image " + recipe.reference() + ": " + e.getMessage(), e);
+            throw new EnvironmentException("cannot build image " + spec.reference() + ": " + e.getMessage(), e);
         } finally {
-            discard(archive);
+            deleteArchive(archive);
         }
     }
 
-    private void discard(@Nullable Path archive) {
+    private void deleteArchive(@Nullable Path archive) {
         try {
             if (archive != null) {
                 Files.deleteIfExists(archive);
@@ -148,5 +148,5 @@ public final class LocalImages {
      * @param reference the repository and tag, such as {@code schism/etcd:3.4.23-0123456789ab}
      * @param bytes the size of the image
      */
-    public record Built(String reference, long bytes) {}
+    public record ImageInfo(String reference, long bytes) {}
 }

@@ -19,7 +19,7 @@ public final class Programs {
      * @param debianPackage the package to suggest if the program is missing
      * @throws EnvironmentException if the program is not installed
      */
-    public static Path need(String name, String debianPackage) {
+    public static Path require(String name, String debianPackage) {
         return SearchPath.findAnywhere(name)
                 .orElseThrow(() -> new EnvironmentException("cannot build the image: " + name
                         + " is not installed; install it (Debian: apt-get install " + debianPackage

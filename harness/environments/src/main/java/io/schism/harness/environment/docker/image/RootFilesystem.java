@@ -27,19 +27,19 @@ import org.jspecify.annotations.Nullable;
 final class RootFilesystem {
     private static final Pattern LIBRARY = Pattern.compile("(?:=>\\s*)?(/\\S+)\\s+\\(0x[0-9a-f]+\\)");
     private static final String ROOT = "rootfs";
-    private static final int PROGRAM = 0100755;
-    private static final int TEXT = 0100644;
-    private static final int FOLDER = 040755;
-    private static final int SHARED_FOLDER = 041777;
+    private static final int EXECUTABLE_MODE = 0100755;
+    private static final int FILE_MODE = 0100644;
+    private static final int DIRECTORY_MODE = 040755;
+    private static final int STICKY_DIRECTORY_MODE = 041777;
 
     private final Map<String, Entry> entries = new TreeMap<>();
-    private Runnable afterwards = () -> {};
+    private Runnable cleanup = () -> {};
 
     RootFilesystem() {
         text("/etc/passwd", "root:x:0:0:root:/:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n");
         text("/etc/group", "root:x:0:\nnogroup:x:65534:\n");
         text("/etc/nsswitch.conf", "hosts: files dns\n");
-        folder("/tmp", SHARED_FOLDER);
+        directory("/tmp", STICKY_DIRECTORY_MODE);
     }
 
     /** Adds a local binary at the same path in the image, with its shared libraries. */
@@ -48,9 +48,9 @@ final class RootFilesystem {
     }
 
     /** Adds a local binary at the given path in the image, with its shared libraries. */
-    RootFilesystem programAt(Path program, String place) {
-        entries.put(place, new Entry(program, null, PROGRAM));
-        libraries(program, program);
+    RootFilesystem programAt(Path program, String imagePath) {
+        entries.put(imagePath, new Entry(program, null, EXECUTABLE_MODE));
+        addLibraries(program, program);
         return this;
     }
 
@@ -58,11 +58,11 @@ final class RootFilesystem {
     RootFilesystem tree(Path from, String to) {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
-                String place = to + "/" + from.relativize(file).toString().replace('\\', '/');
-                boolean runs = Files.isExecutable(file);
-                entries.put(place, new Entry(file, null, runs ? PROGRAM : TEXT));
-                if (runs || place.endsWith(".so")) {
-                    libraries(file, from);
+                String imagePath = to + "/" + from.relativize(file).toString().replace('\\', '/');
+                boolean executable = Files.isExecutable(file);
+                entries.put(imagePath, new Entry(file, null, executable ? EXECUTABLE_MODE : FILE_MODE));
+                if (executable || imagePath.endsWith(".so")) {
+                    addLibraries(file, from);
                 }
             }
         } catch (IOException e) {
@@ -71,45 +71,45 @@ final class RootFilesystem {
         return this;
     }
 
-    RootFilesystem file(Path file, String place) {
-        entries.put(place, new Entry(file, null, TEXT));
+    RootFilesystem file(Path file, String imagePath) {
+        entries.put(imagePath, new Entry(file, null, FILE_MODE));
         return this;
     }
 
-    RootFilesystem content(String place, byte[] bytes) {
-        entries.put(place, new Entry(null, bytes, TEXT));
+    RootFilesystem content(String imagePath, byte[] bytes) {
+        entries.put(imagePath, new Entry(null, bytes, FILE_MODE));
         return this;
     }
 
     /** Adds an executable script. */
-    RootFilesystem script(String place, String content) {
-        entries.put(place, new Entry(null, content.getBytes(StandardCharsets.UTF_8), PROGRAM));
+    RootFilesystem script(String imagePath, String content) {
+        entries.put(imagePath, new Entry(null, content.getBytes(StandardCharsets.UTF_8), EXECUTABLE_MODE));
         return this;
     }
 
-    RootFilesystem text(String place, String content) {
-        return content(place, content.getBytes(StandardCharsets.UTF_8));
+    RootFilesystem text(String imagePath, String content) {
+        return content(imagePath, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    RootFilesystem folder(String place) {
-        return folder(place, FOLDER);
+    RootFilesystem directory(String imagePath) {
+        return directory(imagePath, DIRECTORY_MODE);
     }
 
-    private RootFilesystem folder(String place, int mode) {
-        entries.put(place + "/", new Entry(null, new byte[0], mode));
+    private RootFilesystem directory(String imagePath, int mode) {
+        entries.put(imagePath + "/", new Entry(null, new byte[0], mode));
         return this;
     }
 
     /** Adds the shared libraries of a binary, except those under the given directory, which the caller adds. */
-    private void libraries(Path program, Path folder) {
+    private void addLibraries(Path program, Path directory) {
         try {
             // The exit code is ignored: ldd fails for a static program, which needs no libraries.
             String output = Subprocess.run(Duration.ofMinutes(1), "ldd", program.toString())
                     .output();
             for (String line : output.lines().toList()) {
                 Matcher library = LIBRARY.matcher(line);
-                if (library.find() && !Path.of(library.group(1)).normalize().startsWith(folder)) {
-                    entries.putIfAbsent(library.group(1), new Entry(Path.of(library.group(1)), null, PROGRAM));
+                if (library.find() && !Path.of(library.group(1)).normalize().startsWith(directory)) {
+                    entries.putIfAbsent(library.group(1), new Entry(Path.of(library.group(1)), null, EXECUTABLE_MODE));
                 }
             }
         } catch (IOException e) {
@@ -121,8 +121,8 @@ final class RootFilesystem {
     }
 
     /** Sets an action that deletes temporary files after the archive is written, even if writing fails. */
-    RootFilesystem onceWritten(Runnable step) {
-        afterwards = step;
+    RootFilesystem afterWrite(Runnable step) {
+        cleanup = step;
         return this;
     }
 
@@ -131,17 +131,17 @@ final class RootFilesystem {
         try {
             write(out);
         } finally {
-            afterwards.run();
+            cleanup.run();
         }
     }
 
     private void write(OutputStream out) throws IOException {
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(out, StandardCharsets.UTF_8.name())) {
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-            byte[] recipe = ("FROM scratch\nCOPY " + ROOT + "/ /\n").getBytes(StandardCharsets.UTF_8);
-            put(tar, "Dockerfile", new Entry(null, recipe, TEXT));
-            for (Map.Entry<String, Entry> named : entries.entrySet()) {
-                put(tar, ROOT + named.getKey(), named.getValue());
+            byte[] dockerfile = ("FROM scratch\nCOPY " + ROOT + "/ /\n").getBytes(StandardCharsets.UTF_8);
+            put(tar, "Dockerfile", new Entry(null, dockerfile, FILE_MODE));
+            for (Map.Entry<String, Entry> entry : entries.entrySet()) {
+                put(tar, ROOT + entry.getKey(), entry.getValue());
             }
         }
     }

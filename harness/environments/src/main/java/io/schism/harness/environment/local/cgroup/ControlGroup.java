@@ -20,7 +20,7 @@ interface ControlGroup {
     boolean has(Controller controller);
 
     /** Enables the controllers for child groups, if the kernel does not do so automatically. */
-    void passOn(Set<Controller> controllers) throws IOException;
+    void enableForChildren(Set<Controller> controllers) throws IOException;
 
     /** Starts freezing the group's processes. {@link #frozen} reports when that has completed. */
     void freeze() throws IOException;
@@ -34,15 +34,15 @@ interface ControlGroup {
     void limitMemory(long bytes) throws IOException;
 
     /** Removes the memory limit. */
-    void freeMemory() throws IOException;
+    void removeMemoryLimit() throws IOException;
 
     /** Returns the group's memory use in bytes. */
     long memory() throws IOException;
 
     /** Returns the number of OOM kills in the group. */
-    long kills() throws IOException;
+    long oomKills() throws IOException;
 
-    /** Sets the CPU time per {@link CpuLimits#PERIOD}, in microseconds. An empty value removes the quota. */
+    /** Sets the CPU time per {@link CpuLimits#PERIOD_MICROS}, in microseconds. An empty value removes the quota. */
     void quota(OptionalLong microseconds) throws IOException;
 
     /** Returns the number of periods in which the quota throttled the group. */
@@ -66,8 +66,8 @@ interface ControlGroup {
         write("cgroup.procs", Long.toString(pid));
     }
 
-    default boolean there(String file) {
-        return kernel().there(path().resolve(file));
+    default boolean exists(String file) {
+        return kernel().exists(path().resolve(file));
     }
 
     default String read(String file) throws IOException {
@@ -79,11 +79,11 @@ interface ControlGroup {
     }
 
     /** Returns the value of a key in a file with lines such as {@code oom_kill 1}, or 0 if the key is missing. */
-    private static long number(String lines, String word) {
+    private static long number(String lines, String key) {
         return lines.lines()
                 .map(line -> line.strip().split("\\s+", 2))
-                .filter(words -> words.length == 2 && words[0].equals(word))
-                .mapToLong(words -> Long.parseLong(words[1]))
+                .filter(fields -> fields.length == 2 && fields[0].equals(key))
+                .mapToLong(fields -> Long.parseLong(fields[1]))
                 .findFirst()
                 .orElse(0);
     }
@@ -94,12 +94,12 @@ interface ControlGroup {
 
         @Override
         public boolean has(Controller controller) {
-            return there(controller.fileInV1());
+            return exists(controller.fileInV1());
         }
 
         /** Does nothing: every group has the controller of its hierarchy. */
         @Override
-        public void passOn(Set<Controller> controllers) {}
+        public void enableForChildren(Set<Controller> controllers) {}
 
         @Override
         public void freeze() throws IOException {
@@ -129,7 +129,7 @@ interface ControlGroup {
         }
 
         @Override
-        public void freeMemory() throws IOException {
+        public void removeMemoryLimit() throws IOException {
             if (countsSwap()) {
                 write("memory.memsw.limit_in_bytes", UNLIMITED);
             }
@@ -137,7 +137,7 @@ interface ControlGroup {
         }
 
         private boolean countsSwap() {
-            return there("memory.memsw.limit_in_bytes");
+            return exists("memory.memsw.limit_in_bytes");
         }
 
         @Override
@@ -146,13 +146,13 @@ interface ControlGroup {
         }
 
         @Override
-        public long kills() throws IOException {
+        public long oomKills() throws IOException {
             return number(read("memory.oom_control"), "oom_kill");
         }
 
         @Override
         public void quota(OptionalLong microseconds) throws IOException {
-            write("cpu.cfs_period_us", Long.toString(CpuLimits.PERIOD));
+            write("cpu.cfs_period_us", Long.toString(CpuLimits.PERIOD_MICROS));
             write("cpu.cfs_quota_us", microseconds.isPresent() ? Long.toString(microseconds.getAsLong()) : UNLIMITED);
         }
     }
@@ -163,14 +163,14 @@ interface ControlGroup {
 
         @Override
         public boolean has(Controller controller) {
-            return there(controller.fileInV2());
+            return exists(controller.fileInV2());
         }
 
         @Override
-        public void passOn(Set<Controller> controllers) throws IOException {
+        public void enableForChildren(Set<Controller> controllers) throws IOException {
             for (Controller controller : controllers) {
                 if (controller != Controller.FREEZER) {
-                    write("cgroup.subtree_control", "+" + controller.word());
+                    write("cgroup.subtree_control", "+" + controller.id());
                 }
             }
         }
@@ -196,7 +196,7 @@ interface ControlGroup {
          */
         @Override
         public void limitMemory(long bytes) throws IOException {
-            if (there("memory.oom.group")) {
+            if (exists("memory.oom.group")) {
                 write("memory.oom.group", "1");
             }
             if (countsSwap()) {
@@ -206,7 +206,7 @@ interface ControlGroup {
         }
 
         @Override
-        public void freeMemory() throws IOException {
+        public void removeMemoryLimit() throws IOException {
             write("memory.max", UNLIMITED);
             if (countsSwap()) {
                 write("memory.swap.max", UNLIMITED);
@@ -214,7 +214,7 @@ interface ControlGroup {
         }
 
         private boolean countsSwap() {
-            return there("memory.swap.max");
+            return exists("memory.swap.max");
         }
 
         @Override
@@ -223,14 +223,14 @@ interface ControlGroup {
         }
 
         @Override
-        public long kills() throws IOException {
+        public long oomKills() throws IOException {
             return number(read("memory.events"), "oom_kill");
         }
 
         @Override
         public void quota(OptionalLong microseconds) throws IOException {
-            String most = microseconds.isPresent() ? Long.toString(microseconds.getAsLong()) : UNLIMITED;
-            write("cpu.max", most + " " + CpuLimits.PERIOD);
+            String limit = microseconds.isPresent() ? Long.toString(microseconds.getAsLong()) : UNLIMITED;
+            write("cpu.max", limit + " " + CpuLimits.PERIOD_MICROS);
         }
     }
 }

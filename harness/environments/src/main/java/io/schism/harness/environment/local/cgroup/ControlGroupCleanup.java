@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /** Removes the cgroups that killed runs left on this machine, and kills their processes. Not thread-safe. */
 public final class ControlGroupCleanup {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration BETWEEN = Duration.ofMillis(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(10);
 
     private final Kernel kernel;
     private final List<Hierarchy> hierarchies;
@@ -27,7 +27,7 @@ public final class ControlGroupCleanup {
     }
 
     public static ControlGroupCleanup ofThisMachine() {
-        Kernel kernel = new Kernel.OfThisMachine();
+        Kernel kernel = new Kernel.Local();
         return new ControlGroupCleanup(kernel, Hierarchy.ofThisMachine(kernel), name -> name.alive(kernel));
     }
 
@@ -38,38 +38,38 @@ public final class ControlGroupCleanup {
      * @return one line per action, such as {@code "removed control group …"}
      */
     public List<String> remove(Optional<String> run) {
-        List<String> words = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
         Map<Path, Hierarchy> found = new LinkedHashMap<>();
         for (Hierarchy hierarchy : hierarchies) {
             try {
                 for (Path group : search(hierarchy.mount())) {
                     GroupName name = GroupName.parse(group).orElseThrow();
-                    if (run.isPresent() && !name.run().equals(GroupName.plain(run.get()))) {
+                    if (run.isPresent() && !name.run().equals(GroupName.sanitize(run.get()))) {
                         continue;
                     }
                     if (alive.test(name)) {
-                        words.add("skipped control group " + group + ": its run is still active (PID " + name.pid()
+                        messages.add("skipped control group " + group + ": its run is still active (PID " + name.pid()
                                 + ")");
                         continue;
                     }
                     found.put(group, hierarchy);
                 }
             } catch (IOException e) {
-                words.add("cannot search for control groups in " + hierarchy.mount() + " (" + e.getMessage()
+                messages.add("cannot search for control groups in " + hierarchy.mount() + " (" + e.getMessage()
                         + "); run as root");
             }
         }
-        words.addAll(remove(kernel, found));
+        messages.addAll(remove(kernel, found));
         found.keySet().stream()
-                .filter(group -> !kernel.there(group))
-                .forEach(group -> words.add("removed control group " + group));
-        return words;
+                .filter(group -> !kernel.exists(group))
+                .forEach(group -> messages.add("removed control group " + group));
+        return messages;
     }
 
     /** Returns all descendants of the group whose name has Schism's format. */
     private List<Path> search(Path group) throws IOException {
         List<Path> found = new ArrayList<>();
-        for (Path each : kernel.under(group)) {
+        for (Path each : kernel.children(group)) {
             if (GroupName.parse(each).isPresent()) {
                 found.add(each);
             } else {
@@ -87,32 +87,32 @@ public final class ControlGroupCleanup {
      * @return one error message with a hint for each group that remains after ten seconds
      */
     static List<String> remove(Kernel kernel, Map<Path, Hierarchy> groups) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        Map<Path, Hierarchy> there = new LinkedHashMap<>(groups);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        Map<Path, Hierarchy> remaining = new LinkedHashMap<>(groups);
         while (true) {
-            List<String> left = new ArrayList<>();
-            there.entrySet().removeIf(group -> removed(kernel, group.getKey(), group.getValue(), left));
-            if (there.isEmpty() || System.nanoTime() > deadline || !Polling.sleep(BETWEEN)) {
-                return left;
+            List<String> errors = new ArrayList<>();
+            remaining.entrySet().removeIf(group -> tryRemove(kernel, group.getKey(), group.getValue(), errors));
+            if (remaining.isEmpty() || System.nanoTime() > deadline || !Polling.sleep(RETRY_INTERVAL)) {
+                return errors;
             }
         }
     }
 
-    private static boolean removed(Kernel kernel, Path group, Hierarchy hierarchy, List<String> left) {
+    private static boolean tryRemove(Kernel kernel, Path group, Hierarchy hierarchy, List<String> errors) {
         try {
-            for (Path node : kernel.under(group)) {
-                empty(hierarchy.group(kernel, node));
+            for (Path node : kernel.children(group)) {
+                killAndRemove(hierarchy.group(kernel, node));
             }
             kernel.remove(group);
             return true;
         } catch (IOException busy) {
-            left.add("could not remove control group " + group + " (" + busy.getMessage() + "); run ./schism clean");
+            errors.add("could not remove control group " + group + " (" + busy.getMessage() + "); run ./schism clean");
             return false;
         }
     }
 
     /** Kills before thawing, so that a frozen process dies on thaw without running any more code. */
-    private static void empty(ControlGroup group) throws IOException {
+    private static void killAndRemove(ControlGroup group) throws IOException {
         group.members().forEach(group.kernel()::kill);
         if (group.has(Controller.FREEZER)) {
             group.thaw();

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControlGroups implements AutoCloseable {
     /** The controls that need cgroups. A run that uses none of them creates no groups. */
-    public static final Set<Control<?>> CONTROLS = Set.of(Control.FREEZER, Control.PROCESSOR, Control.MEMORY);
+    public static final Set<Control<?>> CONTROLS = Set.of(Control.FREEZER, Control.CPU, Control.MEMORY);
 
     private final Kernel kernel;
     private final List<Hierarchy> hierarchies;
     private final String name;
     private @Nullable ControllerProbe probe;
-    private volatile List<RunGroup> made = List.of();
+    private volatile List<RunGroup> created = List.of();
 
     ControlGroups(Kernel kernel, List<Hierarchy> hierarchies, String name) {
         this.kernel = kernel;
@@ -44,7 +44,7 @@ public final class ControlGroups implements AutoCloseable {
 
     /** Returns the local cgroups for the named run, without creating them. */
     public static ControlGroups ofThisMachine(String run) {
-        Kernel kernel = new Kernel.OfThisMachine();
+        Kernel kernel = new Kernel.Local();
         return new ControlGroups(
                 kernel,
                 Hierarchy.ofThisMachine(kernel),
@@ -62,31 +62,32 @@ public final class ControlGroups implements AutoCloseable {
 
     /** Probes the machine once, lazily: probing takes time, and most runs do not need it. */
     private synchronized ControllerProbe probe() {
-        ControllerProbe known = probe;
-        if (known == null) {
-            known = ControllerProbe.of(kernel, hierarchies, name);
-            probe = known;
+        ControllerProbe cached = probe;
+        if (cached == null) {
+            cached = ControllerProbe.of(kernel, hierarchies, name);
+            probe = cached;
         }
-        return known;
+        return cached;
     }
 
     Optional<String> refusal(Controller controller) {
-        return probe().refusal(controller);
+        return probe().unsupportedReason(controller);
     }
 
     /** Returns the names of the unavailable controllers, grouped by reason and hint. Empty if all are available. */
-    public Map<String, List<String>> refusals() {
-        Map<String, List<String>> refusals = new LinkedHashMap<>();
+    public Map<String, List<String>> unsupportedReasons() {
+        Map<String, List<String>> unsupportedReasons = new LinkedHashMap<>();
         for (Controller controller : Controller.values()) {
             refusal(controller)
-                    .ifPresent(why -> refusals.computeIfAbsent(why, same -> new ArrayList<>())
-                            .add(controller.word()));
+                    .ifPresent(reason -> unsupportedReasons
+                            .computeIfAbsent(reason, same -> new ArrayList<>())
+                            .add(controller.id()));
         }
-        return refusals;
+        return unsupportedReasons;
     }
 
-    /** Returns the directories that {@link #make} will create, so that they can be registered with the reaper first. */
-    public List<Path> places() {
+    /** Returns the directories that {@link #create} will create, so that they can be registered with the reaper first. */
+    public List<Path> paths() {
         return probe().groups().stream().map(RunGroup::path).toList();
     }
 
@@ -95,14 +96,14 @@ public final class ControlGroups implements AutoCloseable {
      *
      * @throws FaultException if the kernel rejects the request
      */
-    public synchronized void make() {
+    public synchronized void create() {
         List<RunGroup> groups = new ArrayList<>();
         for (RunGroup group : probe().groups()) {
             groups.add(group);
-            made = List.copyOf(groups); // record it first, so that close() also cleans up after a failure
+            created = List.copyOf(groups); // record it first, so that close() also cleans up after a failure
             try {
-                kernel.make(group.path());
-                group.group().passOn(group.controllers());
+                kernel.create(group.path());
+                group.group().enableForChildren(group.controllers());
             } catch (IOException e) {
                 throw new FaultException("cannot create control groups in " + group.path() + ": " + e.getMessage(), e);
             }
@@ -117,15 +118,15 @@ public final class ControlGroups implements AutoCloseable {
     }
 
     /** Creates and thaws the groups of a node, and returns their directories. */
-    public List<Path> readyFor(Node node) throws IOException {
+    public List<Path> prepareFor(Node node) throws IOException {
         return ready(node).stream().map(ControlGroup::path).toList();
     }
 
     private List<ControlGroup> ready(Node node) throws IOException {
         List<ControlGroup> ready = new ArrayList<>();
-        for (RunGroup run : made) {
+        for (RunGroup run : created) {
             ControlGroup group = run.of(node.name());
-            kernel.make(group.path());
+            kernel.create(group.path());
             if (run.controllers().contains(Controller.FREEZER)) {
                 group.thaw();
             }
@@ -161,10 +162,10 @@ public final class ControlGroups implements AutoCloseable {
     /**
      * Returns the freezer control.
      *
-     * @param undisturbed runs an action while no other thread can signal or start the node's process
+     * @param withNodeLock runs an action while no other thread can signal or start the node's process
      */
-    public FreezeControl freezer(BiConsumer<Node, Runnable> undisturbed) {
-        return new GroupFreezing(this, undisturbed);
+    public FreezeControl freezer(BiConsumer<Node, Runnable> withNodeLock) {
+        return new CgroupFreezer(this, withNodeLock);
     }
 
     public MemoryControl memory() {
@@ -173,7 +174,7 @@ public final class ControlGroups implements AutoCloseable {
 
     /** Returns whether {@link #quotas} are usable: the groups exist and have the cpu controller. */
     public boolean haveQuotas() {
-        return made.stream().anyMatch(group -> group.controllers().contains(Controller.CPU));
+        return created.stream().anyMatch(group -> group.controllers().contains(Controller.CPU));
     }
 
     /** Returns a throttle that sets CPU quotas on the nodes' groups. A quota survives a restart of the node. */
@@ -183,12 +184,12 @@ public final class ControlGroups implements AutoCloseable {
 
     private final class Quotas implements CpuLimits.Throttle {
         @Override
-        public Optional<String> refusal() {
+        public Optional<String> unsupportedReason() {
             return ControlGroups.this.refusal(Controller.CPU);
         }
 
         @Override
-        public void hold(Node node, OptionalDouble cores) {
+        public void applyLimit(Node node, OptionalDouble cores) {
             try {
                 of(node, Controller.CPU)
                         .quota(
@@ -213,15 +214,15 @@ public final class ControlGroups implements AutoCloseable {
     /** Returns the node's group that has the given controller. */
     ControlGroup of(Node node, Controller controller) {
         return group(node, controller)
-                .orElseThrow(() -> new FaultException(node + " has no control group with the " + controller.word()
+                .orElseThrow(() -> new FaultException(node + " has no control group with the " + controller.id()
                         + " controller; the run was not prepared for it"));
     }
 
     private Optional<ControlGroup> group(Node node, Controller controller) {
-        return made.stream()
+        return created.stream()
                 .filter(group -> group.controllers().contains(controller))
                 .map(group -> group.of(node.name()))
-                .filter(group -> kernel.there(group.path()))
+                .filter(group -> kernel.exists(group.path()))
                 .findFirst();
     }
 
@@ -233,11 +234,11 @@ public final class ControlGroups implements AutoCloseable {
     @Override
     public synchronized void close() {
         Map<Path, Hierarchy> groups = new LinkedHashMap<>();
-        made.forEach(group -> groups.put(group.path(), group.hierarchy()));
-        List<String> left = ControlGroupCleanup.remove(kernel, groups);
-        if (!left.isEmpty()) {
-            throw new FaultException(String.join("; ", left));
+        created.forEach(group -> groups.put(group.path(), group.hierarchy()));
+        List<String> errors = ControlGroupCleanup.remove(kernel, groups);
+        if (!errors.isEmpty()) {
+            throw new FaultException(String.join("; ", errors));
         }
-        made = List.of();
+        created = List.of();
     }
 }

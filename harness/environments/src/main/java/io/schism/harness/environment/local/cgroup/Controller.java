@@ -6,19 +6,19 @@ enum Controller {
     MEMORY("memory", "memory.limit_in_bytes", "memory.max"),
     CPU("cpu", "cpu.cfs_quota_us", "cpu.max");
 
-    private final String word;
+    private final String id;
     private final String fileInV1;
     private final String fileInV2;
 
-    Controller(String word, String fileInV1, String fileInV2) {
-        this.word = word;
+    Controller(String id, String fileInV1, String fileInV2) {
+        this.id = id;
         this.fileInV1 = fileInV1;
         this.fileInV2 = fileInV2;
     }
 
     /** Returns the kernel's name for the controller. In cgroup v2, every group can freeze without a controller. */
-    String word() {
-        return word;
+    String id() {
+        return id;
     }
 
     String fileInV1() {

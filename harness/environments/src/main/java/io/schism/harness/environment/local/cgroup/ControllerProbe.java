@@ -23,7 +23,7 @@ final class ControllerProbe {
     private final Kernel kernel;
     private final String name;
     private final Map<Controller, RunGroup> groups = new EnumMap<>(Controller.class);
-    private final Map<Controller, String> refusals = new EnumMap<>(Controller.class);
+    private final Map<Controller, String> unsupportedReasons = new EnumMap<>(Controller.class);
 
     private ControllerProbe(Kernel kernel, String name) {
         this.kernel = kernel;
@@ -68,71 +68,71 @@ final class ControllerProbe {
     }
 
     /** Returns why the controller is unavailable, with a hint, or empty if it is available. */
-    Optional<String> refusal(Controller controller) {
+    Optional<String> unsupportedReason(Controller controller) {
         if (groups.containsKey(controller)) {
             return Optional.empty();
         }
-        String why = refusals.getOrDefault(
+        String reason = unsupportedReasons.getOrDefault(
                 controller,
-                "control groups are required (Linux only), but the " + controller.word()
+                "control groups are required (Linux only), but the " + controller.id()
                         + " controller is not mounted on this machine; mount it");
-        return Optional.of(why + OR_CONTAINERS);
+        return Optional.of(reason + OR_CONTAINERS);
     }
 
     private void probe(Hierarchy hierarchy) {
-        Set<Controller> wanted = EnumSet.noneOf(Controller.class);
+        Set<Controller> missing = EnumSet.noneOf(Controller.class);
         for (Controller controller : Controller.values()) {
             if (hierarchy.mayHave(controller) && !groups.containsKey(controller)) {
-                wanted.add(controller);
+                missing.add(controller);
             }
         }
-        if (wanted.isEmpty()) {
+        if (missing.isEmpty()) {
             return;
         }
-        Set<Controller> most = Set.of();
+        Set<Controller> bestControllers = Set.of();
         Path best = null;
-        IOException refused = null;
-        for (Path parent : hierarchy.fromOwnUpwards()) {
+        IOException firstFailure = null;
+        for (Path parent : hierarchy.ownAndAncestors()) {
             try {
-                Set<Controller> there = tried(hierarchy, parent, wanted);
-                if (best == null || there.size() > most.size()) {
+                Set<Controller> available = tryCreate(hierarchy, parent, missing);
+                if (best == null || available.size() > bestControllers.size()) {
                     best = parent;
-                    most = there;
+                    bestControllers = available;
                 }
             } catch (IOException e) {
-                refused = refused == null ? e : refused;
+                firstFailure = firstFailure == null ? e : firstFailure;
             }
         }
         if (best != null) {
-            RunGroup group = new RunGroup(hierarchy, hierarchy.group(kernel, best.resolve(name)), most);
-            most.forEach(controller -> groups.put(controller, group));
+            RunGroup group = new RunGroup(hierarchy, hierarchy.group(kernel, best.resolve(name)), bestControllers);
+            bestControllers.forEach(controller -> groups.put(controller, group));
         }
-        for (Controller controller : wanted) {
-            if (!most.contains(controller)) {
-                refusals.put(
+        for (Controller controller : missing) {
+            if (!bestControllers.contains(controller)) {
+                unsupportedReasons.put(
                         controller,
-                        best == null ? noGroup(hierarchy, refused) : noController(hierarchy, controller, best));
+                        best == null ? noGroup(hierarchy, firstFailure) : noController(hierarchy, controller, best));
             }
         }
     }
 
-    private Set<Controller> tried(Hierarchy hierarchy, Path parent, Set<Controller> wanted) throws IOException {
+    private Set<Controller> tryCreate(Hierarchy hierarchy, Path parent, Set<Controller> missing) throws IOException {
         if (!kernel.writable(parent.resolve("cgroup.procs"))) {
             throw new IOException("cgroup.procs is not writable");
         }
         ControlGroup trial = hierarchy.group(kernel, parent.resolve(name));
-        kernel.make(trial.path());
+        kernel.create(trial.path());
         try {
-            List<Controller> there = new ArrayList<>(wanted);
-            there.removeIf(controller -> !trial.has(controller));
-            return Set.copyOf(there);
+            List<Controller> available = new ArrayList<>(missing);
+            available.removeIf(controller -> !trial.has(controller));
+            return Set.copyOf(available);
         } finally {
             kernel.remove(trial.path());
         }
     }
 
-    private static String noGroup(Hierarchy hierarchy, @Nullable IOException refused) {
-        String cause = refused == null ? "" : " (" + refused.getMessage() + ")";
+    private static String noGroup(Hierarchy hierarchy, @Nullable IOException firstFailure) {
+        String cause = firstFailure == null ? "" : " (" + firstFailure.getMessage() + ")";
         return "cannot create the required control group under " + hierarchy.own() + cause + "; "
                 + (hierarchy.version() == 2
                         ? "run as root, or use systemd-run --user --scope -p Delegate=yes ./schism …"
@@ -141,11 +141,11 @@ final class ControllerProbe {
 
     private static String noController(Hierarchy hierarchy, Controller controller, Path best) {
         if (hierarchy.version() == 1) {
-            return "the kernel's " + controller.word() + " controller has no " + controller.fileInV1()
+            return "the kernel's " + controller.id() + " controller has no " + controller.fileInV1()
                     + "; use a kernel that supports it";
         }
-        return "the control group " + best + " does not enable the " + controller.word()
-                + " controller for its children; as root, run echo +" + controller.word() + " > "
+        return "the control group " + best + " does not enable the " + controller.id()
+                + " controller for its children; as root, run echo +" + controller.id() + " > "
                 + hierarchy.mount().resolve("cgroup.subtree_control")
                 + "; otherwise use systemd-run --user --scope -p Delegate=yes ./schism …";
     }

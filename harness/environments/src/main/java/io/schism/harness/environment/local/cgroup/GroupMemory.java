@@ -13,7 +13,7 @@ import java.util.Optional;
  * next page allocation kills it. The kernel counts these kills.
  */
 final class GroupMemory implements MemoryControl {
-    private static final long LEAST = 1L << 20;
+    private static final long MIN_LIMIT_BYTES = 1L << 20;
 
     private final ControlGroups groups;
 
@@ -22,17 +22,17 @@ final class GroupMemory implements MemoryControl {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedReason() {
         return groups.refusal(Controller.MEMORY);
     }
 
     @Override
-    public Squeezed squeeze(Node node) {
+    public MemoryLimit limitBelowUsage(Node node) {
         ControlGroup group = groups.of(node, Controller.MEMORY);
         try {
-            long before = group.kills();
-            group.freeMemory(); // fails on missing permissions, which limited() would hide
-            return MemorySqueeze.begin(node, new Limits(node, group, before));
+            long initialKills = group.oomKills();
+            group.removeMemoryLimit(); // fails on missing permissions, which limited() would hide
+            return MemorySqueeze.start(node, new Limits(node, group, initialKills));
         } catch (IOException e) {
             throw new FaultException("could not limit the memory of " + node + ": " + e.getMessage(), e);
         }
@@ -40,16 +40,16 @@ final class GroupMemory implements MemoryControl {
 
     /** Lowers the limit as far as the kernel currently allows. */
     private static void tighten(ControlGroup group) throws IOException {
-        if (limited(group, LEAST)) {
+        if (tryLimit(group, MIN_LIMIT_BYTES)) {
             return;
         }
-        long used = Math.max(LEAST, group.memory());
-        if (limited(group, used)) { // otherwise memory use has grown; the next round retries
-            MemorySqueeze.lower(LEAST, used, bytes -> limited(group, bytes));
+        long used = Math.max(MIN_LIMIT_BYTES, group.memory());
+        if (tryLimit(group, used)) { // otherwise memory use has grown; the next round retries
+            MemorySqueeze.lower(MIN_LIMIT_BYTES, used, bytes -> tryLimit(group, bytes));
         }
     }
 
-    private static boolean limited(ControlGroup group, long bytes) {
+    private static boolean tryLimit(ControlGroup group, long bytes) {
         try {
             group.limitMemory(bytes);
             return true;
@@ -59,7 +59,7 @@ final class GroupMemory implements MemoryControl {
     }
 
     /** The limits of one group. {@code before} is its OOM kill count when the fault started. */
-    private record Limits(Node node, ControlGroup group, long before) implements MemorySqueeze.Limits {
+    private record Limits(Node node, ControlGroup group, long initialKills) implements MemorySqueeze.Limits {
         @Override
         public void tighten() {
             try {
@@ -81,16 +81,16 @@ final class GroupMemory implements MemoryControl {
         @Override
         public long kills() {
             try {
-                return group.kills() - before;
+                return group.oomKills() - initialKills;
             } catch (IOException e) {
                 throw new FaultException("cannot read the OOM kill count of " + node + ": " + e.getMessage(), e);
             }
         }
 
         @Override
-        public void free() {
+        public void removeLimit() {
             try {
-                group.freeMemory();
+                group.removeMemoryLimit();
             } catch (IOException e) {
                 throw new FaultException("could not remove the memory limit of " + node + ": " + e.getMessage(), e);
             }

@@ -12,31 +12,31 @@ import java.util.regex.Pattern;
  *
  * @param run the run name, limited to letters, digits, {@code -} and {@code _}
  */
-record GroupName(String run, long pid, long birth) {
-    private static final Pattern FORM = Pattern.compile("schism-([\\w-]+)\\.(\\d+)\\.(\\d+)");
-    private static final int LONGEST = 100;
+record GroupName(String run, long pid, long startTime) {
+    private static final Pattern PATTERN = Pattern.compile("schism-([\\w-]+)\\.(\\d+)\\.(\\d+)");
+    private static final int MAX_LENGTH = 100;
     private static final int STATE_FIELD = 3;
-    private static final int BIRTH_FIELD = 22;
+    private static final int START_TIME_FIELD = 22;
 
     /** Returns the group name for a run of this process. */
     static GroupName of(String run, Kernel kernel) {
         long pid = ProcessHandle.current().pid();
-        return new GroupName(plain(run), pid, birth(kernel, pid));
+        return new GroupName(sanitize(run), pid, startTime(kernel, pid));
     }
 
     /** Reduces a run name to the characters and length that a group name allows. */
-    static String plain(String run) {
-        String plain = run.replaceAll("[^a-zA-Z0-9_-]", "-");
-        return plain.isEmpty() ? "run" : plain.substring(0, Math.min(plain.length(), LONGEST));
+    static String sanitize(String run) {
+        String sanitize = run.replaceAll("[^a-zA-Z0-9_-]", "-");
+        return sanitize.isEmpty() ? "run" : sanitize.substring(0, Math.min(sanitize.length(), MAX_LENGTH));
     }
 
     /** Parses a directory name. Returns empty if it is not a Schism group. */
     static Optional<GroupName> parse(Path directory) {
-        Matcher form = FORM.matcher(String.valueOf(directory.getFileName()));
+        Matcher matcher = PATTERN.matcher(String.valueOf(directory.getFileName()));
         try {
-            return form.matches()
-                    ? Optional.of(
-                            new GroupName(form.group(1), Long.parseLong(form.group(2)), Long.parseLong(form.group(3))))
+            return matcher.matches()
+                    ? Optional.of(new GroupName(
+                            matcher.group(1), Long.parseLong(matcher.group(2)), Long.parseLong(matcher.group(3))))
                     : Optional.empty();
         } catch (NumberFormatException tooLong) {
             return Optional.empty();
@@ -45,17 +45,17 @@ record GroupName(String run, long pid, long birth) {
 
     /** Returns whether the harness that created the group is alive. */
     boolean alive(Kernel kernel) {
-        return birth(kernel, pid) == birth && birth != 0;
+        return startTime(kernel, pid) == startTime && startTime != 0;
     }
 
     /** Returns the start time of a process, or 0 if it has exited. */
-    private static long birth(Kernel kernel, long pid) {
+    private static long startTime(Kernel kernel, long pid) {
         try {
             String stat = kernel.read(Path.of("/proc", Long.toString(pid), "stat"));
             // The second field is the program's name in parentheses, which may contain anything.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
             boolean dead = fields[0].equals("Z") || fields[0].equals("X");
-            return dead ? 0 : Long.parseLong(fields[BIRTH_FIELD - STATE_FIELD]);
+            return dead ? 0 : Long.parseLong(fields[START_TIME_FIELD - STATE_FIELD]);
         } catch (IOException gone) {
             return 0;
         }
@@ -63,6 +63,6 @@ record GroupName(String run, long pid, long birth) {
 
     @Override
     public String toString() {
-        return "schism-" + run + "." + pid + "." + birth;
+        return "schism-" + run + "." + pid + "." + startTime;
     }
 }

@@ -30,11 +30,11 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
 
     /** Returns whether groups in this hierarchy can have the controller. */
     boolean mayHave(Controller controller) {
-        return version == 2 || controllers.contains(controller.word());
+        return version == 2 || controllers.contains(controller.id());
     }
 
     /** Returns the group of this process and its ancestors, nearest first. */
-    List<Path> fromOwnUpwards() {
+    List<Path> ownAndAncestors() {
         List<Path> groups = new ArrayList<>();
         for (Path group = own; group != null && group.startsWith(mount); group = group.getParent()) {
             groups.add(group);
@@ -73,13 +73,13 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
                 v2.add(new Hierarchy(2, Set.of(), mount, own(kernel, mount, root, path(groups, ""))));
             }
             if (kind[0].equals("cgroup")) {
-                Set<String> words = Set.of(kind[2].split(","));
+                Set<String> options = Set.of(kind[2].split(","));
                 Arrays.stream(Controller.values())
-                        .map(Controller::word)
-                        .filter(words::contains)
+                        .map(Controller::id)
+                        .filter(options::contains)
                         .findFirst()
                         .ifPresent(controller -> v1.add(
-                                new Hierarchy(1, words, mount, own(kernel, mount, root, path(groups, controller)))));
+                                new Hierarchy(1, options, mount, own(kernel, mount, root, path(groups, controller)))));
             }
         }
         v1.addAll(v2);
@@ -109,7 +109,7 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
         String relative =
                 Arrays.stream(below.split("/")).filter(name -> !name.isEmpty()).collect(Collectors.joining("/"));
         Path own = relative.isEmpty() ? mount : mount.resolve(relative);
-        return own.normalize().startsWith(mount) && kernel.there(own) ? own : mount;
+        return own.normalize().startsWith(mount) && kernel.exists(own) ? own : mount;
     }
 
     /** Decodes the kernel's octal escapes, such as {@code \040} for a space. */

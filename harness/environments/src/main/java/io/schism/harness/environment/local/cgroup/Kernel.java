@@ -18,7 +18,7 @@ import java.util.List;
 /** Access to the kernel's cgroup file system. Thread-safe. */
 public interface Kernel {
     /** Returns whether the file or directory exists. */
-    boolean there(Path path);
+    boolean exists(Path path);
 
     /** Returns whether this process may write to the path. */
     boolean writable(Path path);
@@ -30,21 +30,21 @@ public interface Kernel {
     void write(Path file, String text) throws IOException;
 
     /** Creates a group. Idempotent. */
-    void make(Path group) throws IOException;
+    void create(Path group) throws IOException;
 
     /** Removes a group, which must have no processes or child groups. Idempotent. */
     void remove(Path group) throws IOException;
 
     /** Returns the direct children of a group, or an empty list if the group does not exist. */
-    List<Path> under(Path group) throws IOException;
+    List<Path> children(Path group) throws IOException;
 
     /** Sends SIGKILL. Does nothing if the process has exited. */
     void kill(long pid);
 
     /** The kernel of this machine. */
-    final class OfThisMachine implements Kernel {
+    final class Local implements Kernel {
         @Override
-        public boolean there(Path path) {
+        public boolean exists(Path path) {
             return Files.exists(path);
         }
 
@@ -66,7 +66,7 @@ public interface Kernel {
         }
 
         @Override
-        public void make(Path group) throws IOException {
+        public void create(Path group) throws IOException {
             try {
                 Files.createDirectory(group);
             } catch (FileAlreadyExistsException e) {
@@ -80,7 +80,7 @@ public interface Kernel {
         }
 
         @Override
-        public List<Path> under(Path group) throws IOException {
+        public List<Path> children(Path group) throws IOException {
             List<Path> groups = new ArrayList<>();
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(group, Files::isDirectory)) {
                 entries.forEach(groups::add);

@@ -40,8 +40,8 @@ final class Connection {
         if (!route.forward().dropped()) {
             route.backward().arrived(LinkState.SYN_BYTES);
         }
-        if (!route.first().isEmpty()) {
-            outbound.prepend(bytes(route.first()));
+        if (!route.preamble().isEmpty()) {
+            outbound.prepend(bytes(route.preamble()));
         }
         outbound.flush();
         dial();
@@ -50,9 +50,9 @@ final class Connection {
     /** Returns the number of bytes queued on the link. A pending connection attempt counts as one SYN. */
     long pendingOn(LinkState link) {
         if (inbound == null) {
-            return LinkState.SYN_BYTES + (link == route.forward() ? outbound.held() : 0);
+            return LinkState.SYN_BYTES + (link == route.forward() ? outbound.queuedBytes() : 0);
         }
-        return link == route.forward() ? outbound.held() : inbound.held();
+        return link == route.forward() ? outbound.queuedBytes() : inbound.queuedBytes();
     }
 
     /** Resumes connecting or delivery after an impairment on either link has been healed. */
@@ -68,13 +68,13 @@ final class Connection {
     }
 
     /** Reschedules pending work after a delay on the link has been healed. */
-    void hurry(LinkState link) {
+    void reschedule(LinkState link) {
         dialAt = null;
         if (link == route.forward()) {
-            outbound.hurry();
+            outbound.reschedule();
         }
         if (link == route.backward() && inbound != null) {
-            inbound.hurry();
+            inbound.reschedule();
         }
     }
 
@@ -104,20 +104,20 @@ final class Connection {
                 open(far);
                 return;
             }
-            far.want(SelectionKey.OP_CONNECT, true);
+            far.setInterest(SelectionKey.OP_CONNECT, true);
         } catch (IOException e) {
             reset();
         }
     }
 
-    private void open(Endpoint reached) {
-        reached.want(SelectionKey.OP_CONNECT, false);
-        inbound = new Pipe(this, loop, route.backward(), reached);
+    private void open(Endpoint target) {
+        target.setInterest(SelectionKey.OP_CONNECT, false);
+        inbound = new Pipe(this, loop, route.backward(), target);
         if (!route.greeting().isEmpty()) {
             inbound.prepend(bytes(route.greeting()));
         }
         inbound.open(near);
-        outbound.open(reached);
+        outbound.open(target);
     }
 
     private void nearReady(SelectionKey key) {
@@ -134,14 +134,14 @@ final class Connection {
     }
 
     private void farReady(SelectionKey key) {
-        Endpoint reached = far;
-        if (reached == null) {
+        Endpoint target = far;
+        if (target == null) {
             return;
         }
         if (key.isConnectable()) {
             try {
-                if (reached.channel().finishConnect()) {
-                    open(reached);
+                if (target.channel().finishConnect()) {
+                    open(target);
                 }
             } catch (IOException e) {
                 reset();
@@ -157,7 +157,7 @@ final class Connection {
     }
 
     /** Handles the failure of a pipe's destination by sending its source a reset over the opposite pipe. */
-    void broken(Pipe pipe) {
+    void onPipeBroken(Pipe pipe) {
         if (closed || inbound == null) {
             return;
         }
@@ -177,7 +177,7 @@ final class Connection {
         if (closed) {
             return;
         }
-        forget();
+        unregister();
         near.reset();
         if (far != null) {
             far.reset();
@@ -185,14 +185,14 @@ final class Connection {
     }
 
     private void close() {
-        forget();
+        unregister();
         near.close();
         if (far != null) {
             far.close();
         }
     }
 
-    private void forget() {
+    private void unregister() {
         closed = true;
         route.forward().leave(this);
         route.backward().leave(this);
@@ -204,10 +204,10 @@ final class Connection {
      * @param forward the link from the initiator to the target
      * @param backward the link from the target to the initiator
      * @param target the real address of the target
-     * @param first sent to the target before any other data, as ISO-8859-1
+     * @param preamble sent to the target before any other data, as ISO-8859-1
      * @param greeting sent to the initiator once the target has accepted, as ISO-8859-1
      */
-    record Route(LinkState forward, LinkState backward, InetSocketAddress target, String first, String greeting) {
+    record Route(LinkState forward, LinkState backward, InetSocketAddress target, String preamble, String greeting) {
         Route(LinkState forward, LinkState backward, InetSocketAddress target) {
             this(forward, backward, target, "", "");
         }

@@ -36,12 +36,12 @@ final class Endpoint {
         key.attach(handler);
     }
 
-    void want(int operation, boolean wanted) {
+    void setInterest(int operation, boolean enabled) {
         if (!key.isValid()) {
             return;
         }
         int before = key.interestOps();
-        int after = wanted ? before | operation : before & ~operation;
+        int after = enabled ? before | operation : before & ~operation;
         if (after != before) {
             key.interestOps(after);
         }

@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventLoop implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 * 1024;
-    private static final long CALL_SECONDS = 10;
+    private static final long CALL_TIMEOUT_SECONDS = 10;
 
     private final Selector selector;
     private final Thread thread;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final List<Runnable> answers = new ArrayList<>();
+    private final List<Runnable> completions = new ArrayList<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-    private long timersMade;
+    private long timerSequence;
     private boolean closePending;
     private volatile boolean closed;
     private final AtomicReference<@Nullable InternalFailure> firstDefect = new AtomicReference<>();
@@ -68,9 +68,9 @@ final class EventLoop implements AutoCloseable {
         tasks.add(() -> {
             try {
                 T result = task.get();
-                answers.add(() -> future.complete(result));
+                completions.add(() -> future.complete(result));
             } catch (RuntimeException e) {
-                answers.add(() -> future.completeExceptionally(e));
+                completions.add(() -> future.completeExceptionally(e));
             }
         });
         if (closed) {
@@ -78,14 +78,14 @@ final class EventLoop implements AutoCloseable {
         }
         selector.wakeup();
         try {
-            return future.get(CALL_SECONDS, TimeUnit.SECONDS);
+            return future.get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("the proxy did not respond within " + CALL_SECONDS + " s", e);
+            throw new IllegalStateException("the proxy did not respond within " + CALL_TIMEOUT_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the proxy", e);
@@ -99,7 +99,7 @@ final class EventLoop implements AutoCloseable {
     void callUnlessClosed(Runnable task) {
         try {
             call(() -> {
-                guarded(task);
+                runSafely(task);
                 return true;
             });
         } catch (IllegalStateException e) {
@@ -114,7 +114,7 @@ final class EventLoop implements AutoCloseable {
      * on the loop.
      */
     void at(long nanoTime, Runnable task) {
-        timers.add(new Timer(nanoTime, timersMade++, task));
+        timers.add(new Timer(nanoTime, timerSequence++, task));
     }
 
     /** Returns a cleared buffer that is valid until the current handler returns. Call only on the loop. */
@@ -179,23 +179,23 @@ final class EventLoop implements AutoCloseable {
 
     private void runTasks() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            guarded(task);
+            runSafely(task);
         }
-        answer();
+        completeCalls();
     }
 
     /** Completes the pending calls, after releasing any sockets that their tasks closed. */
-    private void answer() {
+    private void completeCalls() {
         if (closePending) {
             closePending = false;
             select(-1);
         }
-        answers.forEach(Runnable::run);
-        answers.clear();
+        completions.forEach(Runnable::run);
+        completions.clear();
     }
 
     private void dispatch(SelectionKey key) {
-        guarded(() -> {
+        runSafely(() -> {
             if (key.isValid() && key.attachment() instanceof Handler handler) {
                 handler.ready(key);
             }
@@ -206,7 +206,7 @@ final class EventLoop implements AutoCloseable {
      * Catches exceptions, because a failure in one connection must not stop all traffic. That would look like a
      * partition.
      */
-    private void guarded(Runnable task) {
+    private void runSafely(Runnable task) {
         try {
             task.run();
         } catch (CancelledKeyException e) {
@@ -220,7 +220,7 @@ final class EventLoop implements AutoCloseable {
         long now = System.nanoTime();
         for (Timer next = timers.peek(); next != null && next.time - now <= 0; next = timers.peek()) {
             timers.poll();
-            guarded(next.task);
+            runSafely(next.task);
         }
     }
 
@@ -250,7 +250,7 @@ final class EventLoop implements AutoCloseable {
         closed = true;
         selector.wakeup();
         try {
-            thread.join(TimeUnit.SECONDS.toMillis(CALL_SECONDS));
+            thread.join(TimeUnit.SECONDS.toMillis(CALL_TIMEOUT_SECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

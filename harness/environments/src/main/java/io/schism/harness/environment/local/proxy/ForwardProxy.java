@@ -16,29 +16,29 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ForwardProxy {
-    private static final int LIMIT = 32 * 1024;
+    private static final int MAX_HEAD_BYTES = 32 * 1024;
     private static final String ESTABLISHED = "HTTP/1.1 200 Connection established\r\n\r\n";
 
     private final EventLoop loop;
     private final Endpoint near;
-    private final Function<String, @Nullable Route> names;
+    private final Function<String, @Nullable Route> routes;
     private byte[] head = new byte[1024];
     private int count;
 
-    ForwardProxy(EventLoop loop, Endpoint near, Function<String, @Nullable Route> names) {
+    ForwardProxy(EventLoop loop, Endpoint near, Function<String, @Nullable Route> routes) {
         this.loop = loop;
         this.near = near;
-        this.names = names;
+        this.routes = routes;
     }
 
     void start() {
         near.handler(this::ready);
-        near.want(SelectionKey.OP_READ, true);
+        near.setInterest(SelectionKey.OP_READ, true);
     }
 
     private void ready(SelectionKey key) {
         ByteBuffer bytes = loop.scratch();
-        bytes.limit(LIMIT - count);
+        bytes.limit(MAX_HEAD_BYTES - count);
         try {
             if (near.channel().read(bytes) < 0) {
                 near.close();
@@ -50,15 +50,15 @@ final class ForwardProxy {
         }
         bytes.flip();
         if (count + bytes.remaining() > head.length) {
-            head = Arrays.copyOf(head, Math.min(LIMIT, 2 * (count + bytes.remaining())));
+            head = Arrays.copyOf(head, Math.min(MAX_HEAD_BYTES, 2 * (count + bytes.remaining())));
         }
-        int fresh = bytes.remaining();
-        bytes.get(head, count, fresh);
-        count += fresh;
+        int bytesRead = bytes.remaining();
+        bytes.get(head, count, bytesRead);
+        count += bytesRead;
         int length = RequestHead.length(head, count);
         if (length < 0) {
-            if (count == LIMIT) {
-                refuse("431 Request Header Fields Too Large", "more than " + LIMIT + " bytes of header");
+            if (count == MAX_HEAD_BYTES) {
+                refuse("431 Request Header Fields Too Large", "more than " + MAX_HEAD_BYTES + " bytes of header");
             }
             return;
         }
@@ -70,27 +70,27 @@ final class ForwardProxy {
     }
 
     private void route(RequestHead request, int length) {
-        Route known = names.apply(request.authority());
-        if (known == null) {
+        Route baseRoute = routes.apply(request.authority());
+        if (baseRoute == null) {
             refuse("502 Bad Gateway", request.authority() + " is not a node of this cluster");
             return;
         }
         String body = new String(head, length, count - length, StandardCharsets.ISO_8859_1);
         Route route = new Route(
-                known.forward(),
-                known.backward(),
-                known.target(),
+                baseRoute.forward(),
+                baseRoute.backward(),
+                baseRoute.target(),
                 request.rewritten() + body,
                 request.tunnel() ? ESTABLISHED : "");
         new Connection(loop, near, route).start();
     }
 
     private void refuse(String status, String reason) {
-        String answer = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: text/plain\r\nContent-Length: "
+        String response = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: text/plain\r\nContent-Length: "
                 + (reason.length() + 1) + "\r\n\r\n" + reason + "\n";
         try {
             // A few hundred bytes always fit into the empty send buffer of a new socket.
-            near.channel().write(Connection.bytes(answer));
+            near.channel().write(Connection.bytes(response));
             near.channel().shutdownOutput();
         } catch (IOException e) {
             near.reset();
@@ -193,9 +193,9 @@ final class ForwardProxy {
             return rest.length();
         }
 
-        private static String withPort(String authority, int standard) {
+        private static String withPort(String authority, int defaultPort) {
             String lower = authority.toLowerCase(Locale.ROOT);
-            return lower.contains(":") ? lower : lower + ":" + standard;
+            return lower.contains(":") ? lower : lower + ":" + defaultPort;
         }
     }
 }

@@ -14,42 +14,43 @@ import org.jspecify.annotations.Nullable;
  * @param resets whether existing connections are reset and new ones refused
  * @param delays the source of delays, or null for none
  * @param rate the bandwidth limit, or null for none
- * @param hits the number of affected bytes, shared by all links of the impairment
+ * @param affectedBytes the number of affected bytes, shared by all links of the impairment
  */
 record LinkEffect(
         boolean drops,
         boolean resets,
         @Nullable Delays delays,
         @Nullable TokenBucket rate,
-        LongAdder hits) {
+        LongAdder affectedBytes) {
     /** Returns the effect of an impairment that starts now. {@code random} supplies the jitter. */
-    static LinkEffect of(LinkImpairment impairment, RandomGenerator random, LongAdder hits) {
+    static LinkEffect of(LinkImpairment impairment, RandomGenerator random, LongAdder affectedBytes) {
         if (impairment instanceof LinkImpairment.Drop) {
-            return new LinkEffect(true, false, null, null, hits);
+            return new LinkEffect(true, false, null, null, affectedBytes);
         }
         if (impairment instanceof LinkImpairment.Reset) {
-            return new LinkEffect(false, true, null, null, hits);
+            return new LinkEffect(false, true, null, null, affectedBytes);
         }
         if (impairment instanceof LinkImpairment.Delay delay) {
-            return new LinkEffect(false, false, new Delays(delay, random), null, hits);
+            return new LinkEffect(false, false, new Delays(delay, random), null, affectedBytes);
         }
         if (impairment instanceof LinkImpairment.Rate rate) {
-            return new LinkEffect(false, false, null, new TokenBucket(rate.bytesPerSecond(), System.nanoTime()), hits);
+            return new LinkEffect(
+                    false, false, null, new TokenBucket(rate.bytesPerSecond(), System.nanoTime()), affectedBytes);
         }
         throw new IllegalArgumentException("the proxy does not support " + impairment.kind());
     }
 
     /** Returns why the proxy does not support the impairment, with a hint, or empty if it does. */
-    static Optional<String> refusal(LinkImpairment impairment) {
+    static Optional<String> unsupportedReason(LinkImpairment impairment) {
         if (impairment instanceof LinkImpairment.Drop || impairment instanceof LinkImpairment.Reset) {
             return Optional.empty();
         }
         if (impairment instanceof LinkImpairment.Delay delay) {
-            boolean possible = !delay.delay().isNegative()
+            boolean valid = !delay.delay().isNegative()
                     && !delay.jitter().isNegative()
                     && delay.correlation() >= 0
                     && delay.correlation() <= 1;
-            return possible
+            return valid
                     ? Optional.empty()
                     : Optional.of("delay (" + delay + ") needs non-negative durations and a correlation from 0 to 1");
         }
@@ -77,8 +78,8 @@ record LinkEffect(
         }
 
         long nextNanos() {
-            double fresh = random.nextDouble(-1, 1);
-            deviation = delay.correlation() * deviation + (1 - delay.correlation()) * fresh;
+            double sample = random.nextDouble(-1, 1);
+            deviation = delay.correlation() * deviation + (1 - delay.correlation()) * sample;
             return Math.max(
                     0,
                     Math.round(

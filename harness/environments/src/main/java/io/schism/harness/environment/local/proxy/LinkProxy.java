@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A single-threaded proxy that carries all traffic of a cluster on loopback and can impair either direction between
- * any two nodes. Thread-safe; an impairment is active on all its links when {@link #impose} returns.
+ * any two nodes. Thread-safe; an impairment is active on all its links when {@link #impair} returns.
  *
- * <p>{@link Imposed#affected()} counts bytes: those that arrive on an impaired link, those that were queued there when
+ * <p>{@link ActiveLinkImpairment#affected()} counts bytes: those that arrive on an impaired link, those that were queued there when
  * the impairment started, and 60 per connection attempt, the size of a SYN.
  *
  * <p>Overhead, measured on two shared cores with {@code ProxyThroughput} (plain sockets, one outstanding 200-byte
@@ -54,35 +54,36 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class LinkProxy implements NetworkControl, AutoCloseable {
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final EventLoop loop = new EventLoop("schism-proxy");
     private final Map<Link, LinkState> links = new ConcurrentHashMap<>();
-    private final Map<Node, LinkState> selves = new ConcurrentHashMap<>();
+    private final Map<Node, LinkState> selfLinks = new ConcurrentHashMap<>();
     private final Map<Node, ClientPort> clientPorts = new ConcurrentHashMap<>();
     private final Map<Node, Map<String, Route>> routes = new ConcurrentHashMap<>();
     private final List<PeerPort> peerPorts = new ArrayList<>(); // confined to the event loop
     /** Looks up which node opened a connection. The lookup is slow and must not block the loop. */
-    private final ExecutorService questions = Executors.newSingleThreadExecutor(DaemonThread.named("schism-dialling"));
+    private final ExecutorService lookupExecutor =
+            Executors.newSingleThreadExecutor(DaemonThread.named("schism-dialling"));
 
     private final RandomGenerator random;
 
     private LinkProxy(List<Node> nodes, RandomGenerator random) {
         this.random = random;
-        selves.put(Node.CLIENTS, new LinkState());
-        nodes.forEach(this::admit);
+        selfLinks.put(Node.CLIENTS, new LinkState());
+        nodes.forEach(this::addNode);
     }
 
     /** Adds a node, with links to and from all other nodes. Idempotent. */
-    public synchronized void admit(Node node) {
-        for (Node other : List.copyOf(selves.keySet())) {
+    public synchronized void addNode(Node node) {
+        for (Node other : List.copyOf(selfLinks.keySet())) {
             if (!other.equals(node)) {
                 Link link = new Link(other, node);
                 links.computeIfAbsent(link, added -> new LinkState());
                 links.computeIfAbsent(link.reversed(), added -> new LinkState());
             }
         }
-        selves.computeIfAbsent(node, added -> new LinkState());
+        selfLinks.computeIfAbsent(node, added -> new LinkState());
     }
 
     /**
@@ -100,19 +101,19 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /**
      * Opens the HTTP forward proxy of a node, for absolute-form and CONNECT requests.
      *
-     * @param peers the reachable peers, keyed by lowercase {@code host:port}; {@link #name} adds more
+     * @param peers the reachable peers, keyed by lowercase {@code host:port}; {@link #addRoute} adds more
      * @throws UncheckedIOException if the port cannot be bound
      */
     public void openForward(Node owner, InetSocketAddress at, Map<String, Peer> peers) {
-        Map<String, Route> known = routes.computeIfAbsent(owner, node -> new ConcurrentHashMap<>());
-        peers.forEach((authority, peer) -> known.put(authority, route(owner, peer)));
-        Function<String, @Nullable Route> names = known::get;
+        Map<String, Route> ownerRoutes = routes.computeIfAbsent(owner, node -> new ConcurrentHashMap<>());
+        peers.forEach((authority, peer) -> ownerRoutes.put(authority, route(owner, peer)));
+        Function<String, @Nullable Route> names = ownerRoutes::get;
         open(new ListeningPort(loop, at, near -> new ForwardProxy(loop, near, names).start()));
     }
 
     /** Makes the peer reachable at the given lowercase {@code host:port} through every open forward proxy. */
-    public void name(String authority, Peer peer) {
-        routes.forEach((owner, known) -> known.put(authority, route(owner, peer)));
+    public void addRoute(String authority, Peer peer) {
+        routes.forEach((owner, ownerRoutes) -> ownerRoutes.put(authority, route(owner, peer)));
     }
 
     private Route route(Node owner, Peer peer) {
@@ -145,7 +146,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
          * Returns the node that owns the connection from port {@code from} to port {@code to}, or empty if no node
          * does.
          */
-        Optional<Node> dialling(int from, int to);
+        Optional<Node> connectingNode(int from, int to);
 
         /** Returns whether any process listens on the port. Runs on the event loop, so it must be fast. */
         boolean listens(int port);
@@ -163,45 +164,47 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         ListeningPort listening = new ListeningPort(
                 loop,
                 at,
-                near -> questions.execute(() -> {
+                near -> lookupExecutor.execute(() -> {
                     Route route = route(
-                            sockets.dialling(near.remotePort(), at.getPort()).orElse(Node.CLIENTS), peer);
+                            sockets.connectingNode(near.remotePort(), at.getPort())
+                                    .orElse(Node.CLIENTS),
+                            peer);
                     loop.callUnlessClosed(() -> new Connection(loop, near, route).start());
                 }));
         loop.call(() -> {
             peerPorts.add(new PeerPort(node, listening, target.getPort()));
             if (peerPorts.size() == 1) {
-                followListeners(sockets);
+                pollListeners(sockets);
             }
             return true;
         });
     }
 
     /** A proxied peer port. {@code behind} is the port on which the node itself listens. */
-    private record PeerPort(Node node, ListeningPort port, int behind) {}
+    private record PeerPort(Node node, ListeningPort port, int targetPort) {}
 
     /** Opens and closes the proxy's ports to mirror the nodes' ports. Reschedules itself on the loop. */
-    private void followListeners(Sockets sockets) {
+    private void pollListeners(Sockets sockets) {
         for (PeerPort peer : peerPorts) {
             // A partitioned node must not refuse connections, because a refusal is a response.
-            if (sockets.listens(peer.behind()) || cut(peer.node())) {
-                openAgain(peer.port());
+            if (sockets.listens(peer.targetPort()) || isPartitioned(peer.node())) {
+                reopen(peer.port());
             } else {
                 peer.port().shut();
             }
         }
-        clientPorts.values().forEach(port -> port.reachable(sockets.listens(port.behind)));
-        loop.at(System.nanoTime() + LOOK_NANOS, () -> followListeners(sockets));
+        clientPorts.values().forEach(port -> port.reachable(sockets.listens(port.targetPort)));
+        loop.at(System.nanoTime() + POLL_INTERVAL_NANOS, () -> pollListeners(sockets));
     }
 
-    private boolean cut(Node node) {
+    private boolean isPartitioned(Node node) {
         return links.entrySet().stream()
                 .anyMatch(link -> link.getValue().dropped()
                         && (link.getKey().from().equals(node)
                                 || link.getKey().to().equals(node)));
     }
 
-    private void openAgain(ListeningPort port) {
+    private void reopen(ListeningPort port) {
         try {
             port.open();
         } catch (IOException e) {
@@ -243,7 +246,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     }
 
     private LinkState link(Node from, Node to) {
-        LinkState state = from.equals(to) ? selves.get(from) : links.get(new Link(from, to));
+        LinkState state = from.equals(to) ? selfLinks.get(from) : links.get(new Link(from, to));
         if (state == null) {
             throw new IllegalArgumentException("no link " + from + "→" + to + " in this cluster");
         }
@@ -251,13 +254,13 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     }
 
     @Override
-    public Optional<String> refusal(LinkImpairment impairment) {
-        return LinkEffect.refusal(impairment);
+    public Optional<String> unsupportedReason(LinkImpairment impairment) {
+        return LinkEffect.unsupportedReason(impairment);
     }
 
     @Override
-    public Imposed impose(LinkImpairment impairment, Collection<Link> on) {
-        Optional<String> refusal = refusal(impairment);
+    public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> on) {
+        Optional<String> refusal = unsupportedReason(impairment);
         if (refusal.isPresent()) {
             throw new FaultException(refusal.get());
         }
@@ -272,7 +275,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
             }
             states.add(state);
         }
-        OnLinks imposed = new OnLinks();
+        ActiveImpairment imposed = new ActiveImpairment();
         loop.call(() -> {
             states.forEach(state -> imposed.add(state, impairment));
             return true;
@@ -281,19 +284,19 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     }
 
     /** An impairment that is active on a set of links. */
-    private final class OnLinks implements Imposed {
-        private final LongAdder hits = new LongAdder();
+    private final class ActiveImpairment implements ActiveLinkImpairment {
+        private final LongAdder affectedBytes = new LongAdder();
         private final Map<LinkState, LinkEffect> effects = new LinkedHashMap<>(); // confined to the event loop
 
         void add(LinkState link, LinkImpairment impairment) {
-            LinkEffect effect = LinkEffect.of(impairment, random, hits);
+            LinkEffect effect = LinkEffect.of(impairment, random, affectedBytes);
             effects.put(link, effect);
             link.add(effect);
         }
 
         @Override
         public long affected() {
-            return hits.sum();
+            return affectedBytes.sum();
         }
 
         @Override
@@ -310,7 +313,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /** Closes every port and connection. */
     @Override
     public void close() {
-        questions.shutdownNow();
+        lookupExecutor.shutdownNow();
         loop.close();
     }
 
@@ -321,14 +324,14 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
      */
     private final class ClientPort {
         private final ListeningPort port;
-        private final int behind;
+        private final int targetPort;
         private final LinkState forward;
         private final LinkState backward;
         private boolean reachable = true;
 
-        ClientPort(ListeningPort port, int behind, LinkState forward, LinkState backward) {
+        ClientPort(ListeningPort port, int targetPort, LinkState forward, LinkState backward) {
             this.port = port;
-            this.behind = behind;
+            this.targetPort = targetPort;
             this.forward = forward;
             this.backward = backward;
         }
@@ -343,7 +346,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
                 port.shut();
                 return;
             }
-            openAgain(port);
+            reopen(port);
         }
     }
 }

@@ -29,9 +29,9 @@ final class LinkState {
         effects.add(effect);
         update();
         for (Connection connection : List.copyOf(connections)) {
-            effect.hits().add(connection.pendingOn(this));
+            effect.affectedBytes().add(connection.pendingOn(this));
             if (effect.resets()) {
-                effect.hits().add(SYN_BYTES);
+                effect.affectedBytes().add(SYN_BYTES);
                 connection.reset();
             }
         }
@@ -44,7 +44,7 @@ final class LinkState {
         update();
         for (Connection connection : List.copyOf(connections)) {
             if (effect.delays() != null) {
-                connection.hurry(this);
+                connection.reschedule(this);
             }
             connection.resume();
         }
@@ -77,7 +77,7 @@ final class LinkState {
     }
 
     /** Returns whether no impairment is active. */
-    boolean clear() {
+    boolean isUnimpaired() {
         return effects.isEmpty();
     }
 
@@ -91,7 +91,7 @@ final class LinkState {
 
     void arrived(long bytes) {
         for (LinkEffect effect : effects) {
-            effect.hits().add(bytes);
+            effect.affectedBytes().add(bytes);
         }
     }
 
@@ -107,11 +107,11 @@ final class LinkState {
 
     /** Returns how many bytes may pass now under the lowest rate limit. */
     int allowance(long now) {
-        int least = Integer.MAX_VALUE;
+        int minimum = Integer.MAX_VALUE;
         for (TokenBucket rate : rates) {
-            least = Math.min(least, rate.allowance(now));
+            minimum = Math.min(minimum, rate.allowance(now));
         }
-        return least;
+        return minimum;
     }
 
     /** Returns when bytes may pass again after {@link #allowance} returned 0. */

@@ -19,7 +19,7 @@ final class Pipe {
     /**
      * The bytes charged for each queued chunk on top of its data, which bounds the memory used by many small chunks.
      */
-    private static final int PIECE_OVERHEAD = 96;
+    private static final int CHUNK_OVERHEAD = 96;
 
     private enum Kind {
         DATA,
@@ -27,12 +27,12 @@ final class Pipe {
         RESET
     }
 
-    private static final class Piece {
+    private static final class Chunk {
         final Kind kind;
         final ByteBuffer bytes;
         long releaseAt;
 
-        Piece(Kind kind, ByteBuffer bytes, long releaseAt) {
+        Chunk(Kind kind, ByteBuffer bytes, long releaseAt) {
             this.kind = kind;
             this.bytes = bytes;
             this.releaseAt = releaseAt;
@@ -44,7 +44,7 @@ final class Pipe {
     private final LinkState link;
     private final Endpoint source;
     private @Nullable Endpoint destination;
-    private final Queue<Piece> queue = new ArrayDeque<>();
+    private final Queue<Chunk> queue = new ArrayDeque<>();
     private int queued;
     private long lastRelease = System.nanoTime();
     private boolean ended;
@@ -59,10 +59,10 @@ final class Pipe {
     }
 
     /** Returns the number of queued bytes. */
-    long held() {
+    long queuedBytes() {
         long sum = 0;
-        for (Piece piece : queue) {
-            sum += piece.bytes.remaining();
+        for (Chunk chunk : queue) {
+            sum += chunk.bytes.remaining();
         }
         return sum;
     }
@@ -83,14 +83,14 @@ final class Pipe {
     }
 
     /** Starts delivery once the destination is connected. */
-    void open(Endpoint towards) {
-        destination = towards;
+    void open(Endpoint target) {
+        destination = target;
         flush();
     }
 
     void readable() {
         if (ended || full()) {
-            source.want(SelectionKey.OP_READ, false);
+            source.setInterest(SelectionKey.OP_READ, false);
             return;
         }
         ByteBuffer bytes = loop.scratch();
@@ -118,25 +118,25 @@ final class Pipe {
 
     private void end(Kind kind) {
         ended = true;
-        source.want(SelectionKey.OP_READ, false);
-        enqueue(new Piece(kind, ByteBuffer.allocate(0), nextRelease()));
+        source.setInterest(SelectionKey.OP_READ, false);
+        enqueue(new Chunk(kind, ByteBuffer.allocate(0), nextRelease()));
         flush();
     }
 
     private void accept(ByteBuffer bytes) {
         link.arrived(bytes.remaining());
-        if (queue.isEmpty() && link.clear() && destination != null && !writeTo(destination, bytes)) {
+        if (queue.isEmpty() && link.isUnimpaired() && destination != null && !writeTo(destination, bytes)) {
             return;
         }
         if (bytes.hasRemaining()) {
             ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-            enqueue(new Piece(Kind.DATA, copy, nextRelease()));
+            enqueue(new Chunk(Kind.DATA, copy, nextRelease()));
             flush();
         }
     }
 
     private long nextRelease() {
-        if (link.clear() && queue.isEmpty()) {
+        if (link.isUnimpaired() && queue.isEmpty()) {
             return lastRelease;
         }
         long now = System.nanoTime();
@@ -146,9 +146,9 @@ final class Pipe {
         return lastRelease;
     }
 
-    private void enqueue(Piece piece) {
-        queue.add(piece);
-        queued += piece.bytes.remaining() + PIECE_OVERHEAD;
+    private void enqueue(Chunk chunk) {
+        queue.add(chunk);
+        queued += chunk.bytes.remaining() + CHUNK_OVERHEAD;
     }
 
     private boolean full() {
@@ -161,8 +161,8 @@ final class Pipe {
             updateReading();
             return;
         }
-        destination.want(SelectionKey.OP_WRITE, false);
-        for (Piece head = queue.peek(); head != null; head = queue.peek()) {
+        destination.setInterest(SelectionKey.OP_WRITE, false);
+        for (Chunk head = queue.peek(); head != null; head = queue.peek()) {
             long now = System.nanoTime();
             if (link.dropped()) {
                 break;
@@ -190,14 +190,14 @@ final class Pipe {
                 return;
             }
             if (written < offered) {
-                destination.want(SelectionKey.OP_WRITE, true);
+                destination.setInterest(SelectionKey.OP_WRITE, true);
                 break;
             }
             if (head.bytes.hasRemaining()) {
                 continue;
             }
             queue.remove();
-            queued -= PIECE_OVERHEAD;
+            queued -= CHUNK_OVERHEAD;
         }
         updateReading();
     }
@@ -205,16 +205,16 @@ final class Pipe {
     /**
      * Writes up to {@code offered} bytes of the chunk. Returns the number written, or -1 if the destination has failed.
      */
-    private int deliver(Endpoint towards, Piece piece, int offered, long now) {
-        int start = piece.bytes.position();
-        int limit = piece.bytes.limit();
-        piece.bytes.limit(start + offered);
-        boolean alive = writeTo(towards, piece.bytes);
-        piece.bytes.limit(limit);
+    private int deliver(Endpoint target, Chunk chunk, int offered, long now) {
+        int start = chunk.bytes.position();
+        int limit = chunk.bytes.limit();
+        chunk.bytes.limit(start + offered);
+        boolean alive = writeTo(target, chunk.bytes);
+        chunk.bytes.limit(limit);
         if (!alive) {
             return -1;
         }
-        int written = piece.bytes.position() - start;
+        int written = chunk.bytes.position() - start;
         queued -= written;
         link.spent(written, now);
         return written;
@@ -224,28 +224,28 @@ final class Pipe {
      * Returns false if the destination has failed. The queue is then discarded, and the source gets a reset over the
      * opposite pipe.
      */
-    private boolean writeTo(Endpoint towards, ByteBuffer bytes) {
+    private boolean writeTo(Endpoint target, ByteBuffer bytes) {
         try {
-            towards.channel().write(bytes);
+            target.channel().write(bytes);
             return true;
         } catch (IOException e) {
             queue.clear();
             queued = 0;
             ended = true;
             finished = true;
-            source.want(SelectionKey.OP_READ, false);
-            connection.broken(this);
+            source.setInterest(SelectionKey.OP_READ, false);
+            connection.onPipeBroken(this);
             return false;
         }
     }
 
-    private void deliverEnd(Endpoint towards) {
+    private void deliverEnd(Endpoint target) {
         queue.clear();
         finished = true;
         try {
-            towards.channel().shutdownOutput();
+            target.channel().shutdownOutput();
         } catch (IOException e) {
-            connection.broken(this);
+            connection.onPipeBroken(this);
         }
         connection.pipeFinished();
     }
@@ -266,15 +266,15 @@ final class Pipe {
     /**
      * Moves the release times of queued chunks forward after a delay is healed, as far as the remaining delays allow.
      */
-    void hurry() {
+    void reschedule() {
         long latest = System.nanoTime() + link.lagNanos();
-        for (Piece piece : queue) {
-            piece.releaseAt = piece.releaseAt - latest > 0 ? latest : piece.releaseAt;
+        for (Chunk chunk : queue) {
+            chunk.releaseAt = chunk.releaseAt - latest > 0 ? latest : chunk.releaseAt;
         }
         lastRelease = lastRelease - latest > 0 ? latest : lastRelease;
     }
 
     private void updateReading() {
-        source.want(SelectionKey.OP_READ, !ended && !full());
+        source.setInterest(SelectionKey.OP_READ, !ended && !full());
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.harness.environment.CpuLimits;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.CpuControl;
-import io.schism.nemesis.target.CpuControl.Limited;
+import io.schism.nemesis.target.CpuControl.CpuLimit;
 import io.schism.nemesis.target.FreezeControl;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,11 +27,11 @@ class ControlGroupsTest {
     private FakeKernel kernel;
     private List<Path> before;
 
-    private ControlGroups made(Layouts layout) throws IOException {
+    private ControlGroups createGroups(Layouts layout) throws IOException {
         kernel = layout.kernel();
         before = kernel.all();
         ControlGroups groups = new ControlGroups(kernel, layout.hierarchies(kernel), "schism-x.1.2");
-        groups.make();
+        groups.create();
         groups.admit(N1, 101);
         groups.admit(N2, 102);
         return groups;
@@ -44,7 +44,7 @@ class ControlGroupsTest {
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
     void freezesOneNodeAndLeavesTheOthers(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+        ControlGroups groups = createGroups(layout);
         FreezeControl freezer = freezer(groups);
 
         freezer.freeze(N1);
@@ -60,7 +60,7 @@ class ControlGroupsTest {
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
     void anEmptyGroupIsNotFrozenAndIsThawedForANewProcess(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+        ControlGroups groups = createGroups(layout);
         FreezeControl freezer = freezer(groups);
         freezer.freeze(N1);
         kernel.kill(101);
@@ -81,46 +81,46 @@ class ControlGroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
-    void takesMemoryUntilTheKernelKills(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+    void lowersMemoryLimitUntilOomKill(Layouts layout) throws IOException {
+        ControlGroups groups = createGroups(layout);
         ControlGroup group = groups.of(N1, Controller.MEMORY);
 
-        try (Squeezed squeezed = groups.memory().squeeze(N1)) {
-            kernel.ask(group.path(), 1 << 20);
+        try (MemoryLimit squeezed = groups.memory().limitBelowUsage(N1)) {
+            kernel.allocate(group.path(), 1 << 20);
 
             assertThat(squeezed.kills()).isEqualTo(1);
             assertThat(group.members()).isEmpty();
             assertThat(groups.of(N2, Controller.MEMORY).members()).containsExactly(102L);
         }
         groups.admit(N1, 103);
-        kernel.ask(group.path(), 1L << 30);
+        kernel.allocate(group.path(), 1L << 30);
         assertThat(group.members()).as("the memory limit was removed").containsExactly(103L);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
     void doesNotCountEarlierKills(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+        ControlGroups groups = createGroups(layout);
         Path group = groups.of(N1, Controller.MEMORY).path();
         kernel.starve(group);
         groups.admit(N1, 103);
 
-        try (Squeezed squeezed = groups.memory().squeeze(N1)) {
+        try (MemoryLimit squeezed = groups.memory().limitBelowUsage(N1)) {
             assertThat(squeezed.kills()).isZero();
-            kernel.ask(group, 1 << 30);
+            kernel.allocate(group, 1 << 30);
             assertThat(squeezed.kills()).isEqualTo(1);
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
-    void holdsBackByTheTightestQuota(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+    void appliesTightestCpuQuota(Layouts layout) throws IOException {
+        ControlGroups groups = createGroups(layout);
         assertThat(groups.haveQuotas()).isTrue();
         CpuControl cpu = new CpuLimits(groups::quotas);
         Path group = groups.of(N1, Controller.CPU).path();
-        Limited wide = cpu.limit(N1, 0.5);
-        Limited tight = cpu.limit(N1, 0.05);
+        CpuLimit wide = cpu.limit(N1, 0.5);
+        CpuLimit tight = cpu.limit(N1, 0.05);
 
         assertThat(quota(group)).isEqualTo("5000");
         kernel.period(group);
@@ -135,17 +135,17 @@ class ControlGroupsTest {
     }
 
     private String quota(Path group) throws IOException {
-        return kernel.there(group.resolve("cpu.max"))
+        return kernel.exists(group.resolve("cpu.max"))
                 ? kernel.text(group + "/cpu.max").split(" ")[0]
                 : kernel.text(group + "/cpu.cfs_quota_us");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
-    void leavesNothingAlsoOfFrozenNodes(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+    void closeRemovesGroupsOfFrozenNodes(Layouts layout) throws IOException {
+        ControlGroups groups = createGroups(layout);
         assertThat(kernel.all()).hasSizeGreaterThan(before.size());
-        assertThat(groups.places()).allMatch(kernel::there);
+        assertThat(groups.paths()).allMatch(kernel::exists);
         freezer(groups).freeze(N1);
 
         groups.close();
@@ -156,32 +156,33 @@ class ControlGroupsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"V1", "DELEGATED"})
-    void cleansUpAfterADeadHarnessButNotALivingOne(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+    void cleanupRemovesOnlyGroupsOfDeadHarness(Layouts layout) throws IOException {
+        ControlGroups groups = createGroups(layout);
         freezer(groups).freeze(N1);
         List<Hierarchy> hierarchies = layout.hierarchies(kernel);
 
-        List<String> spared = new ControlGroupCleanup(kernel, hierarchies, name -> true).remove(Optional.empty());
-        assertThat(spared).isNotEmpty().allMatch(line -> line.contains("still active (PID 1)"));
+        List<String> skipped = new ControlGroupCleanup(kernel, hierarchies, name -> true).remove(Optional.empty());
+        assertThat(skipped).isNotEmpty().allMatch(line -> line.contains("still active (PID 1)"));
         assertThat(new ControlGroupCleanup(kernel, hierarchies, name -> false).remove(Optional.of("y")))
                 .isEmpty();
 
-        List<String> gone = new ControlGroupCleanup(kernel, hierarchies, name -> false).remove(Optional.of("x"));
+        List<String> removed = new ControlGroupCleanup(kernel, hierarchies, name -> false).remove(Optional.of("x"));
 
-        assertThat(gone).hasSameSizeAs(spared).allMatch(line -> line.startsWith("removed control group /sys/fs"));
+        assertThat(removed).hasSameSizeAs(skipped).allMatch(line -> line.startsWith("removed control group /sys/fs"));
         assertThat(kernel.all()).isEqualTo(before);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "READ_ONLY", "UNDELEGATED"})
     void doesNothingWithoutControllers(Layouts layout) throws IOException {
-        ControlGroups groups = made(layout);
+        ControlGroups groups = createGroups(layout);
 
-        assertThat(groups.places()).isEmpty();
+        assertThat(groups.paths()).isEmpty();
         assertThat(groups.haveQuotas()).isFalse();
         assertThat(groups.frozen(N1)).isFalse();
         groups.thaw(N1);
-        assertThat(groups.refusals().values().stream().flatMap(List::stream)).hasSize(3);
+        assertThat(groups.unsupportedReasons().values().stream().flatMap(List::stream))
+                .hasSize(3);
         assertThatThrownBy(() -> freezer(groups).freeze(N1))
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("not prepared");

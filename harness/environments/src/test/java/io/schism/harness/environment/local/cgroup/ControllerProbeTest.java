@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ControllerProbeTest {
     private static final String NAME = "schism-x.1.2";
 
-    private static ControllerProbe ask(Layouts layout) {
+    private static ControllerProbe runProbe(Layouts layout) {
         FakeKernel kernel = layout.kernel();
         List<Path> before = kernel.all();
         ControllerProbe probe = ControllerProbe.of(kernel, layout.hierarchies(kernel), NAME);
@@ -19,24 +19,24 @@ class ControllerProbeTest {
         return probe;
     }
 
-    private static Path place(ControllerProbe probe, Controller controller) {
+    private static Path groupPath(ControllerProbe probe, Controller controller) {
         return probe.group(controller).orElseThrow().path();
     }
 
     @Test
     void findsEveryControllerOfVersion1() {
-        ControllerProbe probe = ask(Layouts.V1);
+        ControllerProbe probe = runProbe(Layouts.V1);
 
-        assertThat(place(probe, Controller.FREEZER)).isEqualTo(Path.of("/sys/fs/cgroup/freezer", NAME));
-        assertThat(place(probe, Controller.MEMORY)).isEqualTo(Path.of("/sys/fs/cgroup/memory", NAME));
-        assertThat(place(probe, Controller.CPU)).isEqualTo(Path.of("/sys/fs/cgroup/cpu", NAME));
+        assertThat(groupPath(probe, Controller.FREEZER)).isEqualTo(Path.of("/sys/fs/cgroup/freezer", NAME));
+        assertThat(groupPath(probe, Controller.MEMORY)).isEqualTo(Path.of("/sys/fs/cgroup/memory", NAME));
+        assertThat(groupPath(probe, Controller.CPU)).isEqualTo(Path.of("/sys/fs/cgroup/cpu", NAME));
         assertThat(probe.groups()).hasSize(3);
-        assertThat(probe.refusal(Controller.MEMORY)).isEmpty();
+        assertThat(probe.unsupportedReason(Controller.MEMORY)).isEmpty();
     }
 
     @Test
-    void takesTheNearestDelegatedGroupThatPassesControllersOn() {
-        ControllerProbe probe = ask(Layouts.DELEGATED);
+    void choosesNearestDelegatedGroupThatEnablesControllers() {
+        ControllerProbe probe = runProbe(Layouts.DELEGATED);
 
         assertThat(probe.groups()).hasSize(1);
         assertThat(probe.groups().get(0).path())
@@ -46,9 +46,9 @@ class ControllerProbeTest {
 
     @ParameterizedTest
     @EnumSource
-    void saysHowAUserGetsADelegatedGroup(Controller controller) {
-        assertThat(ask(Layouts.UNDELEGATED).refusal(controller))
-                .hasValueSatisfying(why -> assertThat(why)
+    void explainsHowToGetDelegatedGroup(Controller controller) {
+        assertThat(runProbe(Layouts.UNDELEGATED).unsupportedReason(controller))
+                .hasValueSatisfying(reason -> assertThat(reason)
                         .contains("session-3.scope")
                         .contains("systemd-run --user --scope -p Delegate=yes")
                         .contains("--env docker")
@@ -56,38 +56,38 @@ class ControllerProbeTest {
     }
 
     @Test
-    void canFreezeWithoutControllersAndSaysHowToPassTheOthersOn() {
-        ControllerProbe probe = ask(Layouts.BARE_V2);
+    void freezesWithoutControllersAndExplainsHowToEnableOthers() {
+        ControllerProbe probe = runProbe(Layouts.BARE_V2);
 
-        assertThat(probe.refusal(Controller.FREEZER)).isEmpty();
-        assertThat(probe.refusal(Controller.MEMORY))
+        assertThat(probe.unsupportedReason(Controller.FREEZER)).isEmpty();
+        assertThat(probe.unsupportedReason(Controller.MEMORY))
                 .hasValueSatisfying(
-                        why -> assertThat(why).contains("echo +memory > /sys/fs/cgroup/cgroup.subtree_control"));
-        assertThat(probe.refusal(Controller.CPU))
-                .hasValueSatisfying(why -> assertThat(why).contains("echo +cpu >"));
+                        reason -> assertThat(reason).contains("echo +memory > /sys/fs/cgroup/cgroup.subtree_control"));
+        assertThat(probe.unsupportedReason(Controller.CPU))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("echo +cpu >"));
     }
 
     @ParameterizedTest
     @EnumSource
-    void refusesReadOnlyGroups(Controller controller) {
-        assertThat(ask(Layouts.READ_ONLY).refusal(controller))
-                .hasValueSatisfying(why -> assertThat(why)
+    void reportsUnsupportedWhenCgroupsAreReadOnly(Controller controller) {
+        assertThat(runProbe(Layouts.READ_ONLY).unsupportedReason(controller))
+                .hasValueSatisfying(reason -> assertThat(reason)
                         .contains("cannot create the required control group under")
                         .contains("read-write"));
     }
 
     @ParameterizedTest
     @EnumSource
-    void refusesWithoutControlGroups(Controller controller) {
-        assertThat(ask(Layouts.NONE).refusal(controller))
+    void reportsUnsupportedWithoutCgroups(Controller controller) {
+        assertThat(runProbe(Layouts.NONE).unsupportedReason(controller))
                 .hasValueSatisfying(
-                        why -> assertThat(why).contains("Linux only").contains("--env docker"));
-        assertThat(ask(Layouts.NONE).groups()).isEmpty();
+                        reason -> assertThat(reason).contains("Linux only").contains("--env docker"));
+        assertThat(runProbe(Layouts.NONE).groups()).isEmpty();
     }
 
     @Test
-    void freezesByVersion2WhereVersion1HasTheRest() {
-        FakeKernel kernel = new FakeKernel().first("/memory", "memory").second("/unified");
+    void usesV2FreezerWhenV1HasNone() {
+        FakeKernel kernel = new FakeKernel().mountV1("/memory", "memory").mountV2("/unified");
         List<Hierarchy> hierarchies = Hierarchy.parse(
                 kernel,
                 "34 30 0:31 / /memory rw - cgroup cgroup rw,memory\n40 30 0:37 / /unified rw - cgroup2 cgroup2 rw\n",
@@ -95,8 +95,8 @@ class ControllerProbeTest {
 
         ControllerProbe probe = ControllerProbe.of(kernel, hierarchies, NAME);
 
-        assertThat(place(probe, Controller.MEMORY)).isEqualTo(Path.of("/memory", NAME));
-        assertThat(place(probe, Controller.FREEZER)).isEqualTo(Path.of("/unified", NAME));
-        assertThat(probe.refusal(Controller.CPU)).isPresent();
+        assertThat(groupPath(probe, Controller.MEMORY)).isEqualTo(Path.of("/memory", NAME));
+        assertThat(groupPath(probe, Controller.FREEZER)).isEqualTo(Path.of("/unified", NAME));
+        assertThat(probe.unsupportedReason(Controller.CPU)).isPresent();
     }
 }

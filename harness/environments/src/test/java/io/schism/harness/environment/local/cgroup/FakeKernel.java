@@ -22,31 +22,31 @@ import java.util.TreeMap;
 final class FakeKernel implements Kernel {
     private static final String NONE = "9223372036854771712";
 
-    private final Map<Path, Made> groups = new TreeMap<>();
+    private final Map<Path, Group> groups = new TreeMap<>();
     private final Map<Path, String> files = new HashMap<>();
-    private final Set<Path> closed = new HashSet<>();
+    private final Set<Path> readOnly = new HashSet<>();
 
     /** Mounts a v1 hierarchy. */
-    FakeKernel first(String mount, String controller) {
-        groups.put(Path.of(mount), new Made(false, controller, true));
+    FakeKernel mountV1(String mount, String controller) {
+        groups.put(Path.of(mount), new Group(false, controller, true));
         return this;
     }
 
     /** Mounts the v2 hierarchy, with the memory and cpu controllers not yet enabled for children. */
-    FakeKernel second(String mount) {
-        groups.put(Path.of(mount), new Made(true, "", true));
+    FakeKernel mountV2(String mount) {
+        groups.put(Path.of(mount), new Group(true, "", true));
         return this;
     }
 
     /** Adds a pre-existing group. */
     FakeKernel group(String path) throws IOException {
-        make(Path.of(path));
+        create(Path.of(path));
         return this;
     }
 
     /** Makes a group read-only for this process. */
-    FakeKernel closed(String path) {
-        closed.add(Path.of(path));
+    FakeKernel readOnly(String path) {
+        readOnly.add(Path.of(path));
         return this;
     }
 
@@ -55,8 +55,8 @@ final class FakeKernel implements Kernel {
         return this;
     }
 
-    FakeKernel passes(String group, String controllers) {
-        groups.get(Path.of(group)).passed.addAll(List.of(controllers.split(" ")));
+    FakeKernel enables(String group, String controllers) {
+        groups.get(Path.of(group)).enabled.addAll(List.of(controllers.split(" ")));
         return this;
     }
 
@@ -69,18 +69,18 @@ final class FakeKernel implements Kernel {
     /** Returns all groups except the hierarchy roots. */
     List<Path> all() {
         return groups.entrySet().stream()
-                .filter(entry -> !entry.getValue().top)
+                .filter(entry -> !entry.getValue().isRoot)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Simulates a memory allocation by a process in the group. */
-    synchronized void ask(Path group, long bytes) {
-        Made made = groups.get(group);
-        if (made.usage + bytes > made.limit()) {
-            made.outOfMemory();
+    synchronized void allocate(Path group, long bytes) {
+        Group state = groups.get(group);
+        if (state.usage + bytes > state.limit()) {
+            state.outOfMemory();
         } else {
-            made.usage += bytes;
+            state.usage += bytes;
         }
     }
 
@@ -91,9 +91,9 @@ final class FakeKernel implements Kernel {
 
     /** Simulates one scheduler period in which the group is fully busy. */
     synchronized void period(Path group) {
-        Made made = groups.get(group);
-        if (made.quota()) {
-            made.throttled++;
+        Group state = groups.get(group);
+        if (state.quota()) {
+            state.throttled++;
         }
     }
 
@@ -102,19 +102,19 @@ final class FakeKernel implements Kernel {
     }
 
     @Override
-    public synchronized boolean there(Path path) {
-        Made group = groups.get(path.getParent());
+    public synchronized boolean exists(Path path) {
+        Group group = groups.get(path.getParent());
         return groups.containsKey(path) || files.containsKey(path) || (group != null && group.has(path));
     }
 
     @Override
     public synchronized boolean writable(Path path) {
-        return there(path) && open(path);
+        return exists(path) && open(path);
     }
 
     /** Returns whether the path is writable, that is, not directly inside a read-only group. */
     private boolean open(Path path) {
-        return closed.stream().noneMatch(path.getParent()::equals);
+        return readOnly.stream().noneMatch(path.getParent()::equals);
     }
 
     @Override
@@ -122,7 +122,7 @@ final class FakeKernel implements Kernel {
         if (files.containsKey(file)) {
             return files.get(file);
         }
-        Made group = groups.get(file.getParent());
+        Group group = groups.get(file.getParent());
         if (group == null || !group.has(file)) {
             throw new NoSuchFileException(file.toString());
         }
@@ -131,7 +131,7 @@ final class FakeKernel implements Kernel {
 
     @Override
     public synchronized void write(Path file, String text) throws IOException {
-        Made group = groups.get(file.getParent());
+        Group group = groups.get(file.getParent());
         if (group == null || !group.has(file)) {
             throw new NoSuchFileException(file.toString());
         }
@@ -144,15 +144,15 @@ final class FakeKernel implements Kernel {
             return;
         }
         if (name.equals("cgroup.subtree_control")) {
-            pass(file.getParent(), text.substring(1));
+            enable(file.getParent(), text.substring(1));
             return;
         }
         group.write(name, text);
     }
 
     private void admit(Path path, long pid) throws IOException {
-        Made into = groups.get(path);
-        if (into.isV2 && !into.top && !into.passed.isEmpty()) {
+        Group into = groups.get(path);
+        if (into.isV2 && !into.isRoot && !into.enabled.isEmpty()) {
             throw new FileSystemException(path.toString(), null, "Device or resource busy");
         }
         groups.values().stream()
@@ -161,48 +161,48 @@ final class FakeKernel implements Kernel {
         into.members.add(pid);
     }
 
-    private void pass(Path path, String controller) throws IOException {
-        Made made = groups.get(path);
-        if (!made.top && !made.available.contains(controller)) {
+    private void enable(Path path, String controller) throws IOException {
+        Group state = groups.get(path);
+        if (!state.isRoot && !state.available.contains(controller)) {
             throw new NoSuchFileException(path.toString(), null, "the controller is not enabled by the parent");
         }
-        if (!made.top && !made.members.isEmpty()) {
+        if (!state.isRoot && !state.members.isEmpty()) {
             throw new FileSystemException(path.toString(), null, "Device or resource busy");
         }
-        made.passed.add(controller);
+        state.enabled.add(controller);
     }
 
     @Override
-    public synchronized void make(Path group) throws IOException {
+    public synchronized void create(Path group) throws IOException {
         if (groups.containsKey(group)) {
             return;
         }
-        Made parent = groups.get(group.getParent());
+        Group parent = groups.get(group.getParent());
         if (parent == null) {
             throw new NoSuchFileException(group.toString());
         }
-        if (closed.contains(group.getParent())) {
+        if (readOnly.contains(group.getParent())) {
             throw new AccessDeniedException(group.toString());
         }
-        Made made = new Made(parent.isV2, parent.controller, false);
-        made.available.addAll(parent.passed);
-        groups.put(group, made);
+        Group state = new Group(parent.isV2, parent.controller, false);
+        state.available.addAll(parent.enabled);
+        groups.put(group, state);
     }
 
     @Override
     public synchronized void remove(Path group) throws IOException {
-        Made made = groups.get(group);
-        if (made == null) {
+        Group state = groups.get(group);
+        if (state == null) {
             return;
         }
-        if (!made.members.isEmpty() || !under(group).isEmpty()) {
+        if (!state.members.isEmpty() || !children(group).isEmpty()) {
             throw new FileSystemException(group.toString(), null, "Device or resource busy");
         }
         groups.remove(group);
     }
 
     @Override
-    public synchronized List<Path> under(Path group) {
+    public synchronized List<Path> children(Path group) {
         return groups.keySet().stream()
                 .filter(each -> group.equals(each.getParent()))
                 .toList();
@@ -212,7 +212,7 @@ final class FakeKernel implements Kernel {
     public synchronized void kill(long pid) {
         boolean mustWait = groups.values().stream()
                 .anyMatch(group -> group.members.contains(pid) && !group.isV2 && group.state.startsWith("FR"));
-        for (Made group : groups.values()) {
+        for (Group group : groups.values()) {
             if (group.members.contains(pid)) {
                 group.dying.add(pid);
             }
@@ -223,12 +223,12 @@ final class FakeKernel implements Kernel {
     }
 
     /** The state of one group. */
-    private final class Made {
+    private final class Group {
         private final boolean isV2;
         private final String controller;
-        private final boolean top;
+        private final boolean isRoot;
         private final Set<String> available = new HashSet<>();
-        private final Set<String> passed = new HashSet<>();
+        private final Set<String> enabled = new HashSet<>();
         private final List<Long> members = new ArrayList<>();
         private final List<Long> dying = new ArrayList<>();
         private final Map<String, String> values = new HashMap<>();
@@ -237,10 +237,10 @@ final class FakeKernel implements Kernel {
         private long kills;
         private long throttled;
 
-        Made(boolean isV2, String controller, boolean top) {
+        Group(boolean isV2, String controller, boolean isRoot) {
             this.isV2 = isV2;
             this.controller = controller;
-            this.top = top;
+            this.isRoot = isRoot;
         }
 
         boolean has(Path file) {
@@ -251,7 +251,7 @@ final class FakeKernel implements Kernel {
             Set<String> names = new HashSet<>(Set.of("cgroup.procs"));
             if (isV2) {
                 names.add("cgroup.subtree_control");
-                if (!top) {
+                if (!isRoot) {
                     names.addAll(Set.of("cgroup.freeze", "cgroup.events"));
                 }
                 if (available.contains("memory")) {
@@ -264,7 +264,7 @@ final class FakeKernel implements Kernel {
                 return names;
             }
             switch (controller) {
-                case "freezer" -> names.addAll(top ? Set.of() : Set.of("freezer.state"));
+                case "freezer" -> names.addAll(isRoot ? Set.of() : Set.of("freezer.state"));
                 case "memory" -> {
                     names.addAll(Set.of("memory.limit_in_bytes", "memory.memsw.limit_in_bytes"));
                     names.addAll(Set.of("memory.usage_in_bytes", "memory.oom_control"));
@@ -285,7 +285,7 @@ final class FakeKernel implements Kernel {
                 case "memory.oom_control" -> "oom_kill_disable 0\nunder_oom 0\noom_kill " + kills;
                 case "memory.events" -> "low 0\nhigh 0\nmax 3\noom 1\noom_kill " + kills;
                 case "cpu.stat" -> "nr_periods 7\nnr_throttled " + throttled + "\nthrottled_time 4711";
-                case "cgroup.subtree_control" -> String.join(" ", passed);
+                case "cgroup.subtree_control" -> String.join(" ", enabled);
                 default -> values.getOrDefault(name, "");
             };
         }
@@ -294,8 +294,8 @@ final class FakeKernel implements Kernel {
             switch (name) {
                 case "freezer.state" -> state = text.equals("FROZEN") && state.equals("THAWED") ? "FREEZING" : text;
                 case "cgroup.freeze" -> state = text.equals("1") ? "FROZEN" : "THAWED";
-                case "memory.limit_in_bytes" -> firstLimit(name, text, number(text) > swapLimit());
-                case "memory.memsw.limit_in_bytes" -> firstLimit(name, text, number(text) < limit());
+                case "memory.limit_in_bytes" -> setV1Limit(name, text, number(text) > swapLimit());
+                case "memory.memsw.limit_in_bytes" -> setV1Limit(name, text, number(text) < limit());
                 default -> values.put(name, text);
             }
             if (state.equals("THAWED")) {
@@ -307,7 +307,7 @@ final class FakeKernel implements Kernel {
             }
         }
 
-        private void firstLimit(String name, String text, boolean disordered) throws IOException {
+        private void setV1Limit(String name, String text, boolean disordered) throws IOException {
             if (disordered) {
                 throw new FileSystemException(name, null, "Invalid argument");
             }
@@ -326,8 +326,8 @@ final class FakeKernel implements Kernel {
         }
 
         boolean quota() {
-            String most = values.getOrDefault(isV2 ? "cpu.max" : "cpu.cfs_quota_us", "-1");
-            return !most.startsWith("max") && !most.equals("-1");
+            String quota = values.getOrDefault(isV2 ? "cpu.max" : "cpu.cfs_quota_us", "-1");
+            return !quota.startsWith("max") && !quota.equals("-1");
         }
 
         void outOfMemory() {

@@ -12,7 +12,7 @@ class GroupNameTest {
     private final FakeKernel kernel = new FakeKernel();
 
     @Test
-    void isParsedAsWritten() {
+    void roundTripsThroughParse() {
         long pid = ProcessHandle.current().pid();
         kernel.file("/proc/" + pid + "/stat", STAT.formatted(pid, "S", 987));
 
@@ -24,7 +24,7 @@ class GroupNameTest {
     }
 
     @Test
-    void replacesSpecialCharactersOfTheRunsName() {
+    void sanitizesRunName() {
         GroupName name = GroupName.of("my run/é.1", kernel);
 
         assertThat(name.run()).isEqualTo("my-run---1");
@@ -32,7 +32,7 @@ class GroupNameTest {
     }
 
     @Test
-    void noticesWhenAnotherProcessHasTheIdentifier() {
+    void detectsReusedPid() {
         GroupName name = new GroupName("x", 77, 987);
         assertThat(name.alive(kernel)).as("no process").isFalse();
 
@@ -45,7 +45,7 @@ class GroupNameTest {
     }
 
     @Test
-    void takesNoNameOfOthers() {
+    void ignoresForeignGroupNames() {
         assertThat(GroupName.parse(Path.of("/sys/fs/cgroup/schism.service"))).isEmpty();
         assertThat(GroupName.parse(Path.of("/sys/fs/cgroup/schism-x"))).isEmpty();
         assertThat(GroupName.parse(Path.of("/sys/fs/cgroup/my-schism-x.1.2"))).isEmpty();

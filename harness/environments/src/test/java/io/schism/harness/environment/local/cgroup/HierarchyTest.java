@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class HierarchyTest {
     @Test
-    void readsTheHierarchiesOfVersion1ThatWeUse() {
+    void parsesRelevantV1Hierarchies() {
         List<Hierarchy> hierarchies = Layouts.V1.hierarchies(Layouts.V1.kernel());
 
         assertThat(hierarchies)
@@ -23,21 +23,21 @@ class HierarchyTest {
     }
 
     @Test
-    void findsOurOwnGroupAndThoseAboveIt() {
+    void findsOwnGroupAndAncestors() {
         Hierarchy hierarchy =
                 Layouts.DELEGATED.hierarchies(Layouts.DELEGATED.kernel()).get(0);
 
         assertThat(hierarchy.version()).isEqualTo(2);
         assertThat(hierarchy.own().toString()).endsWith("/app.slice/run-r1.scope");
-        assertThat(hierarchy.fromOwnUpwards())
+        assertThat(hierarchy.ownAndAncestors())
                 .hasSize(6)
                 .startsWith(hierarchy.own(), hierarchy.own().getParent())
                 .endsWith(hierarchy.mount());
     }
 
     @Test
-    void takesAPathThatIsNamedFromAboveWhatAContainerSees() {
-        FakeKernel kernel = new FakeKernel().first("/groups of memory", "memory");
+    void resolvesOwnGroupWhenContainerSeesOnlySubtree() {
+        FakeKernel kernel = new FakeKernel().mountV1("/groups of memory", "memory");
         String mounts = "34 30 0:31 /docker/0123 /groups\\040of\\040memory rw - cgroup cgroup rw,memory\n";
 
         assertThat(Hierarchy.parse(kernel, mounts, "4:memory:/docker/0123\n")
@@ -58,7 +58,7 @@ class HierarchyTest {
 
     @Test
     void listsVersion2AfterVersion1() {
-        FakeKernel kernel = new FakeKernel().second("/unified").first("/freezer", "freezer");
+        FakeKernel kernel = new FakeKernel().mountV2("/unified").mountV1("/freezer", "freezer");
 
         List<Hierarchy> hierarchies = Hierarchy.parse(
                 kernel,

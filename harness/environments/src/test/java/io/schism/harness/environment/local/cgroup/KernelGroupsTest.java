@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.harness.Await;
 import io.schism.harness.environment.CpuLimits;
-import io.schism.nemesis.target.CpuControl.Limited;
+import io.schism.nemesis.target.CpuControl.CpuLimit;
 import io.schism.nemesis.target.FreezeControl;
-import io.schism.nemesis.target.MemoryControl.Squeezed;
+import io.schism.nemesis.target.MemoryControl.MemoryLimit;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,10 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class KernelGroupsTest {
     private static final Node NODE = new Node("n1");
-    private static final String GREEDY = "read -r go; y=.; while [ ${#y} -lt 65536 ]; do y=$y$y; done;"
+    private static final String MEMORY_HOG = "read -r go; y=.; while [ ${#y} -lt 65536 ]; do y=$y$y; done;"
             + " x=; while :; do x=$x$y; [ ${#x} -lt 60000000 ] || x=; done";
 
-    private final Kernel kernel = new Kernel.OfThisMachine();
+    private final Kernel kernel = new Kernel.Local();
     private final List<Process> started = new ArrayList<>();
     private ControlGroups groups;
 
@@ -35,25 +35,25 @@ class KernelGroupsTest {
     void leavesNothing() {
         if (groups != null) {
             groups.close();
-            assertThat(groups.places()).noneMatch(Files::exists);
+            assertThat(groups.paths()).noneMatch(Files::exists);
         }
         started.forEach(Process::destroyForcibly);
     }
 
-    private void needs(int version, Controller controller) {
+    private void assumeController(int version, Controller controller) {
         List<Hierarchy> hierarchies = Hierarchy.ofThisMachine(kernel).stream()
                 .filter(hierarchy -> hierarchy.version() == version)
                 .toList();
         String name = GroupName.of("kernel-test-v" + version, kernel).toString();
         groups = new ControlGroups(kernel, hierarchies, name);
-        Optional<String> refusal = groups.refusal(controller);
+        Optional<String> unsupportedReason = groups.refusal(controller);
         assumeTrue(
-                refusal.isEmpty(),
-                () -> "needs cgroup v" + version + " with " + controller.word() + ": " + refusal.orElseThrow());
-        groups.make();
+                unsupportedReason.isEmpty(),
+                () -> "needs cgroup v" + version + " with " + controller.id() + ": " + unsupportedReason.orElseThrow());
+        groups.create();
     }
 
-    private Process admitted(String script) throws IOException {
+    private Process startInGroup(String script) throws IOException {
         Process process = new ProcessBuilder("sh", "-c", script).start();
         started.add(process);
         groups.admit(NODE, process.pid());
@@ -62,15 +62,15 @@ class KernelGroupsTest {
         return process;
     }
 
-    private static Duration busy(Process process) {
+    private static Duration cpuTime(Process process) {
         return process.info().totalCpuDuration().orElseThrow();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void freezes(int version) throws IOException {
-        needs(version, Controller.FREEZER);
-        Process process = admitted("while :; do :; done");
+        assumeController(version, Controller.FREEZER);
+        Process process = startInGroup("while :; do :; done");
         Process other = new ProcessBuilder("sh", "-c", "while :; do :; done").start();
         started.add(other);
         FreezeControl freezer = groups.freezer((node, work) -> work.run());
@@ -78,23 +78,24 @@ class KernelGroupsTest {
         freezer.freeze(NODE);
 
         assertThat(freezer.frozen(NODE)).isTrue();
-        Duration before = busy(process);
-        Duration meanwhile = busy(other);
+        Duration before = cpuTime(process);
+        Duration otherBefore = cpuTime(other);
         Await.until(
-                "the other process uses CPU", () -> busy(other).minus(meanwhile).toMillis() > 200);
-        assertThat(busy(process)).isEqualTo(before);
+                "the other process uses CPU",
+                () -> cpuTime(other).minus(otherBefore).toMillis() > 200);
+        assertThat(cpuTime(process)).isEqualTo(before);
         freezer.thaw(NODE);
-        Await.until("the process uses CPU again", () -> busy(process).compareTo(before) > 0);
+        Await.until("the process uses CPU again", () -> cpuTime(process).compareTo(before) > 0);
         freezer.freeze(NODE);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void killsForWantOfMemory(int version) throws IOException {
-        needs(version, Controller.MEMORY);
-        Process process = admitted(GREEDY);
+    void triggersOomKill(int version) throws IOException {
+        assumeController(version, Controller.MEMORY);
+        Process process = startInGroup(MEMORY_HOG);
 
-        try (Squeezed squeezed = groups.memory().squeeze(NODE)) {
+        try (MemoryLimit squeezed = groups.memory().limitBelowUsage(NODE)) {
             Await.until("the process is dead", () -> !process.isAlive());
             Await.until("the kernel counts an OOM kill", () -> squeezed.kills() == 1);
         }
@@ -103,15 +104,16 @@ class KernelGroupsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void holdsBack(int version) throws IOException {
-        needs(version, Controller.CPU);
-        Process process = admitted("while :; do :; done");
+    void throttlesCpu(int version) throws IOException {
+        assumeController(version, Controller.CPU);
+        Process process = startInGroup("while :; do :; done");
 
-        try (Limited limited = new CpuLimits(groups::quotas).limit(NODE, 0.05)) {
+        try (CpuLimit limited = new CpuLimits(groups::quotas).limit(NODE, 0.05)) {
             Await.until("the process is throttled", () -> limited.throttled() > 3);
         }
-        Duration free = busy(process);
+        Duration cpuTimeBefore = cpuTime(process);
         Await.until(
-                "the process uses CPU again", () -> busy(process).minus(free).toMillis() > 200);
+                "the process uses CPU again",
+                () -> cpuTime(process).minus(cpuTimeBefore).toMillis() > 200);
     }
 }

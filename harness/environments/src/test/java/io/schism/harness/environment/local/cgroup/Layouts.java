@@ -9,9 +9,9 @@ enum Layouts {
     V1 {
         @Override
         void build(FakeKernel kernel) {
-            kernel.first("/sys/fs/cgroup/freezer", "freezer")
-                    .first("/sys/fs/cgroup/memory", "memory")
-                    .first("/sys/fs/cgroup/cpu", "cpu");
+            kernel.mountV1("/sys/fs/cgroup/freezer", "freezer")
+                    .mountV1("/sys/fs/cgroup/memory", "memory")
+                    .mountV1("/sys/fs/cgroup/cpu", "cpu");
         }
 
         @Override
@@ -37,21 +37,21 @@ enum Layouts {
         void build(FakeKernel kernel) throws IOException {
             String slice = "/sys/fs/cgroup/user.slice/user-1000.slice";
             String app = slice + "/user@1000.service/app.slice";
-            kernel.second("/sys/fs/cgroup")
-                    .passes("/sys/fs/cgroup", "memory cpu")
+            kernel.mountV2("/sys/fs/cgroup")
+                    .enables("/sys/fs/cgroup", "memory cpu")
                     .group("/sys/fs/cgroup/user.slice")
-                    .passes("/sys/fs/cgroup/user.slice", "memory cpu")
+                    .enables("/sys/fs/cgroup/user.slice", "memory cpu")
                     .group(slice)
-                    .passes(slice, "memory cpu")
+                    .enables(slice, "memory cpu")
                     .group(slice + "/user@1000.service")
-                    .passes(slice + "/user@1000.service", "memory cpu")
+                    .enables(slice + "/user@1000.service", "memory cpu")
                     .group(app)
-                    .passes(app, "memory cpu")
+                    .enables(app, "memory cpu")
                     .group(app + "/run-r1.scope")
                     .process(app + "/run-r1.scope", 4711)
-                    .closed("/sys/fs/cgroup")
-                    .closed("/sys/fs/cgroup/user.slice")
-                    .closed(slice);
+                    .readOnly("/sys/fs/cgroup")
+                    .readOnly("/sys/fs/cgroup/user.slice")
+                    .readOnly(slice);
         }
 
         @Override
@@ -69,14 +69,14 @@ enum Layouts {
         @Override
         void build(FakeKernel kernel) throws IOException {
             String slice = "/sys/fs/cgroup/user.slice/user-1000.slice";
-            kernel.second("/sys/fs/cgroup")
+            kernel.mountV2("/sys/fs/cgroup")
                     .group("/sys/fs/cgroup/user.slice")
                     .group(slice)
                     .group(slice + "/session-3.scope")
-                    .closed("/sys/fs/cgroup")
-                    .closed("/sys/fs/cgroup/user.slice")
-                    .closed(slice)
-                    .closed(slice + "/session-3.scope");
+                    .readOnly("/sys/fs/cgroup")
+                    .readOnly("/sys/fs/cgroup/user.slice")
+                    .readOnly(slice)
+                    .readOnly(slice + "/session-3.scope");
         }
 
         @Override
@@ -93,7 +93,7 @@ enum Layouts {
     BARE_V2 {
         @Override
         void build(FakeKernel kernel) {
-            kernel.second("/sys/fs/cgroup").process("/sys/fs/cgroup", 4711);
+            kernel.mountV2("/sys/fs/cgroup").process("/sys/fs/cgroup", 4711);
         }
 
         @Override
@@ -111,7 +111,7 @@ enum Layouts {
         @Override
         void build(FakeKernel kernel) {
             V1_CONTROLLERS.forEach(
-                    name -> kernel.first("/sys/fs/cgroup/" + name, name).closed("/sys/fs/cgroup/" + name));
+                    name -> kernel.mountV1("/sys/fs/cgroup/" + name, name).readOnly("/sys/fs/cgroup/" + name));
         }
 
         @Override

@@ -21,7 +21,7 @@ class EventLoopDefectTest {
     }
 
     @Test
-    void reportsAnErrorThatEndsItsThread() {
+    void reportsErrorThatKillsLoopThread() {
         EventLoop loop = new EventLoop("test");
         Thread thread = loop.call(() -> {
             loop.at(System.nanoTime(), () -> {

@@ -1,14 +1,14 @@
 package io.schism.harness.environment.local.proxy;
 
-import static io.schism.harness.environment.local.proxy.Wire.read;
-import static io.schism.harness.environment.local.proxy.Wire.silent;
-import static io.schism.harness.environment.local.proxy.Wire.write;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.read;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.silent;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.Await;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -20,17 +20,17 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class ForwardProxyTest {
-    private static final Link A_TO_B = new Link(Wire.A, Wire.B);
+    private static final Link A_TO_B = new Link(ProxyFixture.A, ProxyFixture.B);
     private static final String REQUEST =
             "GET http://b.peer:2380/raft/stream/x HTTP/1.1\r\nHost: b.peer:2380\r\nConnection: keep-alive\r\n\r\n";
     private static final String REWRITTEN =
             "GET /raft/stream/x HTTP/1.1\r\nHost: b.peer:2380\r\nConnection: close\r\n\r\n";
 
-    private Wire wire;
+    private ProxyFixture wire;
 
     @BeforeEach
     void open() throws IOException {
-        wire = new Wire();
+        wire = new ProxyFixture();
     }
 
     @AfterEach
@@ -40,7 +40,7 @@ final class ForwardProxyTest {
     }
 
     @Test
-    void rewritesAnAbsoluteRequestThatComesInPieces() throws IOException {
+    void rewritesFragmentedAbsoluteFormRequest() throws IOException {
         Socket client = wire.connect(wire.forwardA);
         for (int i = 0; i < REQUEST.length(); i += 7) {
             write(client, REQUEST.substring(i, Math.min(REQUEST.length(), i + 7)));
@@ -57,13 +57,13 @@ final class ForwardProxyTest {
     }
 
     @Test
-    void sendsASecondRequestOnTheSameConnectionNowhereElse() throws IOException {
+    void doesNotRouteSecondRequestToAnotherTarget() throws IOException {
         Socket client = wire.connect(wire.forwardA);
         write(client, REQUEST + "GET http://a.peer:2380/other HTTP/1.1\r\n\r\n");
 
         Socket server = wire.accept();
         assertThat(read(server, REWRITTEN.length())).isEqualTo(REWRITTEN);
-        assertThat(wire.nobodyConnects()).isTrue();
+        assertThat(wire.noConnectionArrives()).isTrue();
     }
 
     @Test
@@ -77,21 +77,22 @@ final class ForwardProxyTest {
     }
 
     @Test
-    void cutsRequestsOfADiallerAndAnswersToItByTheirOwnLinks() throws IOException {
+    void dropsRequestsAndResponsesIndependently() throws IOException {
         Socket client = wire.connect(wire.forwardA);
         write(client, REQUEST);
         Socket server = wire.accept();
         assertThat(read(server, REWRITTEN.length())).isEqualTo(REWRITTEN);
 
-        try (Imposed answers = wire.proxy.impose(new LinkImpairment.Drop(), List.of(A_TO_B.reversed()))) {
+        try (ActiveLinkImpairment responses =
+                wire.proxy.impair(new LinkImpairment.Drop(), List.of(A_TO_B.reversed()))) {
             write(server, "heartbeat");
-            Await.until("the response is queued", () -> answers.affected() == 9);
+            Await.until("the response is queued", () -> responses.affected() == 9);
             assertThat(silent(client)).isTrue();
             write(client, "more");
             assertThat(read(server, 4)).isEqualTo("more");
         }
         assertThat(read(client, 9)).isEqualTo("heartbeat");
-        try (Imposed requests = wire.proxy.impose(new LinkImpairment.Drop(), List.of(A_TO_B))) {
+        try (ActiveLinkImpairment requests = wire.proxy.impair(new LinkImpairment.Drop(), List.of(A_TO_B))) {
             write(client, "even more");
             Await.until("the request is queued", () -> requests.affected() == 9);
             assertThat(silent(server)).isTrue();
@@ -100,12 +101,12 @@ final class ForwardProxyTest {
     }
 
     @Test
-    void isSilentForATunnelDuringAPartitionAndLeavesTheClientsLinkAlone() throws IOException {
-        try (Imposed cut = wire.proxy.impose(new LinkImpairment.Drop(), List.of(A_TO_B))) {
+    void partitionBlocksTunnelButNotClientLink() throws IOException {
+        try (ActiveLinkImpairment partition = wire.proxy.impair(new LinkImpairment.Drop(), List.of(A_TO_B))) {
             Socket client = wire.connect(wire.forwardA);
             write(client, "CONNECT b.peer:2380 HTTP/1.1\r\n\r\n");
             assertThat(silent(client)).isTrue();
-            assertThat(cut.affected()).isEqualTo(LinkState.SYN_BYTES);
+            assertThat(partition.affected()).isEqualTo(LinkState.SYN_BYTES);
 
             Socket other = wire.connect();
             write(other, "x");
@@ -114,17 +115,17 @@ final class ForwardProxyTest {
     }
 
     @Test
-    void refusesNamesAndRequestsItDoesNotKnow() throws IOException {
-        assertThat(answer("GET http://example.org/ HTTP/1.1\r\n\r\n"))
+    void rejectsUnknownHostsAndMalformedRequests() throws IOException {
+        assertThat(responseTo("GET http://example.org/ HTTP/1.1\r\n\r\n"))
                 .startsWith("HTTP/1.1 502 ")
                 .contains("example.org:80 is not a node of this cluster");
-        assertThat(answer("GET /raft HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-        assertThat(answer("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-        assertThat(answer("GET http://b.peer:2380/ HTTP/1.1\r\nX: " + "x".repeat(40_000) + "\r\n\r\n"))
+        assertThat(responseTo("GET /raft HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(responseTo("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(responseTo("GET http://b.peer:2380/ HTTP/1.1\r\nX: " + "x".repeat(40_000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431 ");
     }
 
-    private String answer(String request) throws IOException {
+    private String responseTo(String request) throws IOException {
         Socket client = wire.connect(wire.forwardA);
         write(client, request);
         return read(client, 4000);

@@ -30,7 +30,7 @@ final class ImpairmentArithmeticTest {
     }
 
     @Test
-    void bucketDoesNotSaveUpWhileIdle() {
+    void bucketDoesNotAccumulateWhileIdle() {
         TokenBucket bucket = new TokenBucket(1_000_000, 0);
         long late = 60_000_000_000L;
         bucket.spend(bucket.allowance(late), late);
@@ -38,7 +38,7 @@ final class ImpairmentArithmeticTest {
     }
 
     @Test
-    void bucketPassesAByteAtATimeOnAVerySlowLine() {
+    void bucketPassesSingleBytesAtVeryLowRate() {
         TokenBucket bucket = new TokenBucket(1, 0);
         assertThat(bucket.allowance(0)).isEqualTo(1);
         bucket.spend(1, 0);
@@ -46,14 +46,14 @@ final class ImpairmentArithmeticTest {
     }
 
     @Test
-    void delayStaysWithinTheJitterAndUsesIt() {
+    void delaySpansJitterRange() {
         Delays delays = new Delays(
                 new LinkImpairment.Delay(Duration.ofMillis(10), Duration.ofMillis(4), 0), new SplittableRandom(3));
-        LongStream.Builder drawn = LongStream.builder();
+        LongStream.Builder samples = LongStream.builder();
         for (int i = 0; i < 1_000; i++) {
-            drawn.add(delays.nextNanos());
+            samples.add(delays.nextNanos());
         }
-        var summary = drawn.build().summaryStatistics();
+        var summary = samples.build().summaryStatistics();
         assertThat(summary.getMin()).isBetween(6_000_000L, 6_500_000L);
         assertThat(summary.getMax()).isBetween(13_500_000L, 14_000_000L);
     }
@@ -68,7 +68,7 @@ final class ImpairmentArithmeticTest {
     }
 
     @Test
-    void correlationKeepsOneDelayNearTheOneBefore() {
+    void correlationKeepsConsecutiveDelaysClose() {
         assertThat(meanStep(0.95)).isLessThan(meanStep(0) / 4);
     }
 

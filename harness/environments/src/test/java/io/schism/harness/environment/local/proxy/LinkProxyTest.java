@@ -1,10 +1,10 @@
 package io.schism.harness.environment.local.proxy;
 
-import static io.schism.harness.environment.local.proxy.Wire.FROM_B;
-import static io.schism.harness.environment.local.proxy.Wire.TO_B;
-import static io.schism.harness.environment.local.proxy.Wire.read;
-import static io.schism.harness.environment.local.proxy.Wire.silent;
-import static io.schism.harness.environment.local.proxy.Wire.write;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.FROM_B;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.TO_B;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.read;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.silent;
+import static io.schism.harness.environment.local.proxy.ProxyFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +12,7 @@ import io.schism.harness.Await;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,11 +35,11 @@ final class LinkProxyTest {
     private static final LinkImpairment DROP = new LinkImpairment.Drop();
     private static final LinkImpairment RESET = new LinkImpairment.Reset();
 
-    private Wire wire;
+    private ProxyFixture wire;
 
     @BeforeEach
     void open() throws IOException {
-        wire = new Wire();
+        wire = new ProxyFixture();
     }
 
     @AfterEach
@@ -48,8 +48,8 @@ final class LinkProxyTest {
         wire.close();
     }
 
-    private Imposed impose(LinkImpairment impairment, Link... links) {
-        return wire.proxy.impose(impairment, List.of(links));
+    private ActiveLinkImpairment impose(LinkImpairment impairment, Link... links) {
+        return wire.proxy.impair(impairment, List.of(links));
     }
 
     private static LinkImpairment.Delay delay(Duration delay, Duration jitter) {
@@ -60,7 +60,7 @@ final class LinkProxyTest {
     void carriesBytesBothWaysUnchanged() throws IOException, InterruptedException, ExecutionException {
         byte[] sent = new byte[10_000_000];
         new Random(5).nextBytes(sent);
-        Wire.Pair pair = wire.pair();
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
 
@@ -88,32 +88,32 @@ final class LinkProxyTest {
     }
 
     @Test
-    void holdsOneDirectionInSilenceAndReleasesItInOrderAfterTheHeal() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void queuesDroppedDirectionAndDeliversInOrderAfterHeal() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
 
-        try (Imposed cut = impose(DROP, TO_B)) {
+        try (ActiveLinkImpairment partition = impose(DROP, TO_B)) {
             write(client, "one ");
-            Await.until("the first chunk is queued", () -> cut.affected() == 4);
+            Await.until("the first chunk is queued", () -> partition.affected() == 4);
             write(client, "two");
             assertThat(silent(server)).isTrue();
             write(server, "back");
             assertThat(read(client, 4)).isEqualTo("back");
-            assertThat(cut.affected()).isEqualTo(7);
+            assertThat(partition.affected()).isEqualTo(7);
         }
         assertThat(read(server, 7)).isEqualTo("one two");
     }
 
     @Test
-    void leavesAConnectionAttemptUnansweredDuringAPartitionAndCompletesItAfterTheHeal() throws IOException {
+    void connectHangsDuringPartitionAndCompletesAfterHeal() throws IOException {
         for (Link link : List.of(TO_B, FROM_B)) {
             Socket client;
-            try (Imposed cut = impose(DROP, link)) {
+            try (ActiveLinkImpairment partition = impose(DROP, link)) {
                 client = wire.connect();
-                Await.until("the attempt is counted", () -> cut.affected() == LinkState.SYN_BYTES);
+                Await.until("the attempt is counted", () -> partition.affected() == LinkState.SYN_BYTES);
                 write(client, "hello");
-                assertThat(wire.nobodyConnects()).isTrue();
+                assertThat(wire.noConnectionArrives()).isTrue();
                 assertThat(silent(client)).isTrue();
             }
             Socket server = wire.accept();
@@ -122,37 +122,37 @@ final class LinkProxyTest {
     }
 
     @Test
-    void forgetsAConnectionAttemptGivenUpDuringThePartition() throws IOException {
-        try (Imposed cut = impose(DROP, TO_B)) {
+    void discardsConnectAbandonedDuringPartition() throws IOException {
+        try (ActiveLinkImpairment partition = impose(DROP, TO_B)) {
             Socket client = wire.connect();
             write(client, "from the past");
-            Await.until("the bytes are queued", () -> cut.affected() > LinkState.SYN_BYTES);
+            Await.until("the bytes are queued", () -> partition.affected() > LinkState.SYN_BYTES);
             client.close();
-            assertThat(wire.nobodyConnects()).isTrue();
+            assertThat(wire.noConnectionArrives()).isTrue();
         }
         Socket later = wire.connect();
         write(later, "now");
         assertThat(read(wire.accept(), 3)).isEqualTo("now");
-        assertThat(wire.nobodyConnects()).isTrue();
+        assertThat(wire.noConnectionArrives()).isTrue();
     }
 
     @Test
-    void hidesTheEndOfAConnectionBehindThePartition() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void hidesCloseDuringPartition() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
-        try (Imposed cut = impose(DROP, TO_B, FROM_B)) {
+        try (ActiveLinkImpairment partition = impose(DROP, TO_B, FROM_B)) {
             write(client, "last words");
             client.close();
-            Await.until("the bytes are queued", () -> cut.affected() == 10);
+            Await.until("the bytes are queued", () -> partition.affected() == 10);
             assertThat(silent(server)).isTrue();
         }
         assertThat(read(server, 20)).isEqualTo("last words");
     }
 
     @Test
-    void keepsHalfClosedConnectionsUseful() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void supportsHalfClosedConnections() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
         write(client, "request");
@@ -164,8 +164,8 @@ final class LinkProxyTest {
     }
 
     @Test
-    void passesAResetOn() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void forwardsReset() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
         server.setSoLinger(true, 0);
@@ -175,18 +175,18 @@ final class LinkProxyTest {
 
     @Test
     void resetsBothEndsAndRefusesNewOnesUntilTheHeal() throws IOException {
-        Wire.Pair pair = wire.pair();
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
 
-        try (Imposed reset = impose(RESET, TO_B)) {
+        try (ActiveLinkImpairment reset = impose(RESET, TO_B)) {
             assertThatThrownBy(() -> read(client, 1)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> read(server, 1)).isInstanceOf(IOException.class);
             long once = reset.affected();
             assertThat(once).isPositive();
             Socket refused = wire.connect();
             assertThatThrownBy(() -> read(refused, 1)).isInstanceOf(IOException.class);
-            assertThat(wire.nobodyConnects()).isTrue();
+            assertThat(wire.noConnectionArrives()).isTrue();
             assertThat(reset.affected()).isGreaterThan(once);
         }
         Socket again = wire.connect();
@@ -195,15 +195,15 @@ final class LinkProxyTest {
     }
 
     @Test
-    void healsEachOfTwoOverlappingImpairmentsAlone() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void healsOverlappingImpairmentsIndependently() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
-        Imposed first = impose(DROP, TO_B, FROM_B);
+        ActiveLinkImpairment first = impose(DROP, TO_B, FROM_B);
         write(client, "abc");
         Await.until("the bytes are queued", () -> first.affected() == 3);
 
-        Imposed second = impose(DROP, TO_B);
+        ActiveLinkImpairment second = impose(DROP, TO_B);
         assertThat(second.affected())
                 .as("already queued bytes also count for the second impairment")
                 .isEqualTo(3);
@@ -218,12 +218,12 @@ final class LinkProxyTest {
     }
 
     @Test
-    void delaysEachDirectionAloneAndKeepsTheOrder() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void addsDelaysAndPreservesOrder() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
-        try (Imposed slow = impose(delay(Duration.ofMillis(60), Duration.ofMillis(50)), TO_B);
-                Imposed slower = impose(delay(Duration.ofMillis(60), Duration.ZERO), TO_B)) {
+        try (ActiveLinkImpairment slow = impose(delay(Duration.ofMillis(60), Duration.ofMillis(50)), TO_B);
+                ActiveLinkImpairment slower = impose(delay(Duration.ofMillis(60), Duration.ZERO), TO_B)) {
             long start = System.nanoTime();
             for (int i = 0; i < 26; i++) {
                 write(client, String.valueOf((char) ('a' + i)));
@@ -238,11 +238,11 @@ final class LinkProxyTest {
     }
 
     @Test
-    void deliversWhatWasDelayedWhenTheDelayIsLifted() throws IOException {
-        Wire.Pair pair = wire.pair();
+    void deliversDelayedBytesOnHeal() throws IOException {
+        ProxyFixture.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
-        Imposed hour = impose(delay(Duration.ofHours(1), Duration.ZERO), TO_B, FROM_B);
+        ActiveLinkImpairment hour = impose(delay(Duration.ofHours(1), Duration.ZERO), TO_B, FROM_B);
         write(client, "early");
         Socket dialling = wire.connect();
         Await.until("all bytes are delayed", () -> hour.affected() == 5 + 2 * LinkState.SYN_BYTES);
@@ -257,11 +257,11 @@ final class LinkProxyTest {
 
     @Test
     void throttlesAllConnectionsOfALinkTogether() throws IOException {
-        Wire.Pair one = wire.pair();
-        Wire.Pair two = wire.pair();
+        ProxyFixture.Pair one = wire.pair();
+        ProxyFixture.Pair two = wire.pair();
         byte[] bytes = new byte[50_000];
-        try (Imposed narrow = impose(new LinkImpairment.Rate(500_000), TO_B);
-                Imposed wide = impose(new LinkImpairment.Rate(50_000_000), TO_B)) {
+        try (ActiveLinkImpairment narrow = impose(new LinkImpairment.Rate(500_000), TO_B);
+                ActiveLinkImpairment wide = impose(new LinkImpairment.Rate(50_000_000), TO_B)) {
             long start = System.nanoTime();
             one.client().getOutputStream().write(bytes);
             two.client().getOutputStream().write(bytes);
@@ -279,27 +279,27 @@ final class LinkProxyTest {
 
     @Test
     void blocksTheSenderInsteadOfFillingTheHeap() throws IOException {
-        Imposed cut = null;
+        ActiveLinkImpairment partition = null;
         try (SocketChannel client = SocketChannel.open(wire.clientPortB)) {
             Socket server = wire.accept();
-            cut = impose(DROP, TO_B);
-            Imposed inForce = cut;
+            partition = impose(DROP, TO_B);
+            ActiveLinkImpairment activePartition = partition;
             client.configureBlocking(false);
-            ByteBuffer piece = ByteBuffer.allocate(64 * 1024);
+            ByteBuffer chunk = ByteBuffer.allocate(64 * 1024);
             long[] sent = {0};
             // The kernel buffers on both sides of the proxy absorb a few megabytes; then writes block.
             Await.until("the proxy's queue and the kernel buffers are full", () -> {
                 try {
-                    piece.clear();
-                    int written = client.write(piece);
+                    chunk.clear();
+                    int written = client.write(chunk);
                     sent[0] += written;
-                    return written == 0 && inForce.affected() >= Pipe.CAPACITY - 64 * 1024;
+                    return written == 0 && activePartition.affected() >= Pipe.CAPACITY - 64 * 1024;
                 } catch (IOException e) {
                     throw new IllegalStateException(e);
                 }
             });
-            assertThat(cut.affected()).isLessThanOrEqualTo(Pipe.CAPACITY + 64 * 1024);
-            cut.close();
+            assertThat(partition.affected()).isLessThanOrEqualTo(Pipe.CAPACITY + 64 * 1024);
+            partition.close();
             client.shutdownOutput();
             assertThat(server.getInputStream().transferTo(OutputStream.nullOutputStream()))
                     .isEqualTo(sent[0]);
@@ -314,38 +314,38 @@ final class LinkProxyTest {
     }
 
     @Test
-    void shutsThePortOfADeadNodeButNeverLetsARefusalOutOfAPartition() throws IOException {
-        wire.proxy.reachable(Wire.B, false);
+    void refusesConnectionsToDeadNodeUnlessPartitioned() throws IOException {
+        wire.proxy.reachable(ProxyFixture.B, false);
         assertThatThrownBy(() -> wire.connect()).isInstanceOf(ConnectException.class);
 
-        try (Imposed cut = impose(DROP, FROM_B)) {
+        try (ActiveLinkImpairment partition = impose(DROP, FROM_B)) {
             Socket client = wire.connect();
             assertThat(silent(client)).isTrue();
         }
         assertThatThrownBy(() -> wire.connect()).isInstanceOf(ConnectException.class);
 
-        wire.proxy.reachable(Wire.B, true);
+        wire.proxy.reachable(ProxyFixture.B, true);
         write(wire.connect(), "x");
     }
 
     @Test
-    void refusesWhatATcpProxyCannotDo() {
+    void rejectsPacketLevelAndInvalidImpairments() {
         for (LinkImpairment impairment : List.of(
                 new LinkImpairment.Loss(0.1),
                 new LinkImpairment.Duplicate(0.1),
                 new LinkImpairment.Reorder(0.1, Duration.ZERO),
                 new LinkImpairment.Corrupt(0.1))) {
-            assertThat(wire.proxy.refusal(impairment))
+            assertThat(wire.proxy.unsupportedReason(impairment))
                     .hasValueSatisfying(
                             reason -> assertThat(reason).contains("carry TCP streams, not packets; use --env docker"));
             assertThatThrownBy(() -> impose(impairment, TO_B)).isInstanceOf(FaultException.class);
         }
         for (LinkImpairment impairment :
                 List.of(DROP, RESET, delay(Duration.ofMillis(1), Duration.ZERO), new LinkImpairment.Rate(1))) {
-            assertThat(wire.proxy.refusal(impairment)).isEmpty();
+            assertThat(wire.proxy.unsupportedReason(impairment)).isEmpty();
         }
-        assertThat(wire.proxy.refusal(new LinkImpairment.Rate(0))).isPresent();
-        assertThatThrownBy(() -> impose(DROP, new Link(Wire.A, new Node("c"))))
+        assertThat(wire.proxy.unsupportedReason(new LinkImpairment.Rate(0))).isPresent();
+        assertThatThrownBy(() -> impose(DROP, new Link(ProxyFixture.A, new Node("c"))))
                 .isInstanceOf(FaultException.class)
                 .hasMessage("there is no link a→c in this cluster");
         assertThatThrownBy(() -> impose(DROP)).isInstanceOf(FaultException.class);

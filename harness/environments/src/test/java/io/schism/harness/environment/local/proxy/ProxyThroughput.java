@@ -32,10 +32,10 @@ final class ProxyThroughput {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         PrintStream out = System.out;
         out.printf("%-12s %12s %12s %10s %14s%n", "connections", "direct/s", "proxied/s", "ratio", "proxy us/trip");
-        int[] chosen = arguments.length == 0
+        int[] connectionCounts = arguments.length == 0
                 ? new int[] {1, 10, 50, 200}
                 : Arrays.stream(arguments).mapToInt(Integer::parseInt).toArray();
-        for (int connections : chosen) {
+        for (int connections : connectionCounts) {
             try (ServerSocket server = new ServerSocket(0, 500, InetAddress.getLoopbackAddress())) {
                 Thread acceptor = new Thread(() -> serve(server), "acceptor");
                 acceptor.setDaemon(true);
@@ -43,19 +43,19 @@ final class ProxyThroughput {
                 InetSocketAddress direct = (InetSocketAddress) server.getLocalSocketAddress();
                 measure(direct, connections);
                 double plain = measure(direct, connections);
-                try (LinkProxy proxy = LinkProxy.of(List.of(Wire.B), new SplittableRandom(1))) {
+                try (LinkProxy proxy = LinkProxy.of(List.of(ProxyFixture.B), new SplittableRandom(1))) {
                     InetSocketAddress at;
                     try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                         at = (InetSocketAddress) probe.getLocalSocketAddress();
                     }
-                    proxy.openClientPort(Wire.B, at, direct);
+                    proxy.openClientPort(ProxyFixture.B, at, direct);
                     measure(at, connections);
                     long before = proxyNanos();
                     double proxied = measure(at, connections);
-                    double each = (proxyNanos() - before) / 1e3 / (proxied * SECONDS);
+                    double microsPerTrip = (proxyNanos() - before) / 1e3 / (proxied * SECONDS);
                     out.printf(
                             "%-12d %,12.0f %,12.0f %10.2f %14.1f%n",
-                            connections, plain, proxied, proxied / plain, each);
+                            connections, plain, proxied, proxied / plain, microsPerTrip);
                 }
             }
         }
@@ -100,7 +100,7 @@ final class ProxyThroughput {
         for (int i = 0; i < connections; i++) {
             Socket socket = new Socket(at.getAddress(), at.getPort());
             socket.setTcpNoDelay(true);
-            Thread client = new Thread(() -> ask(socket, stop, trips), "client");
+            Thread client = new Thread(() -> sendRequests(socket, stop, trips), "client");
             clients.add(client);
             client.start();
         }
@@ -114,7 +114,7 @@ final class ProxyThroughput {
         return result;
     }
 
-    private static void ask(Socket socket, AtomicBoolean stop, LongAdder trips) {
+    private static void sendRequests(Socket socket, AtomicBoolean stop, LongAdder trips) {
         byte[] message = new byte[MESSAGE_BYTES];
         try (socket;
                 DataInputStream in = new DataInputStream(socket.getInputStream())) {

@@ -41,7 +41,7 @@ final class RequestHeadTest {
     }
 
     @Test
-    void knowsATunnel() throws MalformedException {
+    void parsesConnectAsTunnel() throws MalformedException {
         RequestHead head = parse("CONNECT n3.peer:7000 HTTP/1.1\r\nHost: x\r\n\r\n");
         assertThat(head.authority()).isEqualTo("n3.peer:7000");
         assertThat(head.tunnel()).isTrue();
@@ -58,7 +58,7 @@ final class RequestHeadTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"GET /x HTTP/1.1", "GET https://a/ HTTP/1.1", "GET http://a/", "x", "GET http://a/ HTTP/2.0"})
-    void refusesOtherRequests(String line) {
+    void rejectsMalformedRequests(String line) {
         assertThatThrownBy(() -> parse(line + "\r\n\r\n")).isInstanceOf(MalformedException.class);
     }
 }

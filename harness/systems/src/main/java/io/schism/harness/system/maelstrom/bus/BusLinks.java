@@ -19,11 +19,11 @@ import java.util.function.Consumer;
  */
 final class BusLinks implements NetworkControl {
     private final CopyOnWriteArrayList<Effect> effects = new CopyOnWriteArrayList<>();
-    private final Consumer<String> narrator;
+    private final Consumer<String> log;
 
     /** Creates links that report to {@code narrator} when a fault is healed without having seen any message. */
-    BusLinks(Consumer<String> narrator) {
-        this.narrator = narrator;
+    BusLinks(Consumer<String> log) {
+        this.log = log;
     }
 
     /**
@@ -33,14 +33,14 @@ final class BusLinks implements NetworkControl {
      * @param delay additional delay, in nanoseconds
      */
     record Delivery(int copies, long delay) {
-        static final Delivery UNHARMED = new Delivery(1, 0);
+        static final Delivery UNAFFECTED = new Delivery(1, 0);
         static final Delivery LOST = new Delivery(0, 0);
     }
 
     /** Applies the active faults to a message that is being sent on this link. */
     Delivery delivery(Node from, Node to) {
         if (effects.isEmpty() || from.equals(to)) {
-            return Delivery.UNHARMED;
+            return Delivery.UNAFFECTED;
         }
         Link link = new Link(from, to);
         int copies = 1;
@@ -49,10 +49,10 @@ final class BusLinks implements NetworkControl {
             if (!effect.links.contains(link)) {
                 continue;
             }
-            effect.met.increment();
+            effect.messagesSeen.increment();
             Delivery delivery = effect.delivery();
             if (delivery.copies() != 1 || delivery.delay() != 0) {
-                effect.hits.increment();
+                effect.messagesAffected.increment();
             }
             if (delivery.copies() == 0) {
                 return Delivery.LOST;
@@ -64,15 +64,15 @@ final class BusLinks implements NetworkControl {
     }
 
     /** Returns whether the link is partitioned. Checked on arrival, so that messages in flight are dropped too. */
-    boolean cut(Node from, Node to) {
+    boolean isPartitioned(Node from, Node to) {
         if (effects.isEmpty() || from.equals(to)) {
             return false;
         }
         Link link = new Link(from, to);
         for (Effect effect : effects) {
             if (effect.impairment instanceof LinkImpairment.Drop && effect.links.contains(link)) {
-                effect.met.increment();
-                effect.hits.increment();
+                effect.messagesSeen.increment();
+                effect.messagesAffected.increment();
                 return true;
             }
         }
@@ -80,7 +80,7 @@ final class BusLinks implements NetworkControl {
     }
 
     @Override
-    public Optional<String> refusal(LinkImpairment impairment) {
+    public Optional<String> unsupportedReason(LinkImpairment impairment) {
         if (impairment instanceof LinkImpairment.Reset) {
             return Optional.of("the Maelstrom network has no connections to reset; use partition");
         }
@@ -94,8 +94,8 @@ final class BusLinks implements NetworkControl {
     }
 
     @Override
-    public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
-        refusal(impairment).ifPresent(reason -> {
+    public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
+        unsupportedReason(impairment).ifPresent(reason -> {
             throw new FaultException(reason);
         });
         if (links.isEmpty()) {
@@ -107,11 +107,11 @@ final class BusLinks implements NetworkControl {
     }
 
     /** An active impairment on a set of links. */
-    private final class Effect implements Imposed {
+    private final class Effect implements ActiveLinkImpairment {
         private final LinkImpairment impairment;
         private final Set<Link> links;
-        private final LongAdder met = new LongAdder();
-        private final LongAdder hits = new LongAdder();
+        private final LongAdder messagesSeen = new LongAdder();
+        private final LongAdder messagesAffected = new LongAdder();
 
         Effect(LinkImpairment impairment, Set<Link> links) {
             this.impairment = impairment;
@@ -124,27 +124,27 @@ final class BusLinks implements NetworkControl {
                 return Delivery.LOST;
             }
             if (impairment instanceof LinkImpairment.Loss loss) {
-                return random.nextDouble() < loss.probability() ? Delivery.LOST : Delivery.UNHARMED;
+                return random.nextDouble() < loss.probability() ? Delivery.LOST : Delivery.UNAFFECTED;
             }
             if (impairment instanceof LinkImpairment.Duplicate duplicate) {
-                return random.nextDouble() < duplicate.probability() ? new Delivery(2, 0) : Delivery.UNHARMED;
+                return random.nextDouble() < duplicate.probability() ? new Delivery(2, 0) : Delivery.UNAFFECTED;
             }
             if (impairment instanceof LinkImpairment.Reorder reorder) {
                 // A message that skips the delay overtakes the delayed ones.
                 return random.nextDouble() < reorder.probability()
-                        ? Delivery.UNHARMED
+                        ? Delivery.UNAFFECTED
                         : new Delivery(1, reorder.delay().toNanos());
             }
             if (impairment instanceof LinkImpairment.Delay delay) {
                 double jitter = random.nextDouble(-1, 1) * delay.jitter().toNanos();
                 return new Delivery(1, Math.max(0, Math.round(delay.delay().toNanos() + jitter)));
             }
-            return Delivery.UNHARMED;
+            return Delivery.UNAFFECTED;
         }
 
         @Override
         public long affected() {
-            return hits.sum();
+            return messagesAffected.sum();
         }
 
         @Override
@@ -153,11 +153,11 @@ final class BusLinks implements NetworkControl {
         }
 
         @Override
-        public Optional<String> idle() {
+        public Optional<String> idleReason() {
             boolean clients = links.stream()
                     .anyMatch(link ->
                             link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS));
-            return met.sum() > 0
+            return messagesSeen.sum() > 0
                     ? Optional.empty()
                     : Optional.of((clients
                                     ? "no message was sent on these links"
@@ -168,7 +168,7 @@ final class BusLinks implements NetworkControl {
         @Override
         public void close() {
             if (effects.remove(this)) {
-                idle().ifPresent(narrator);
+                idleReason().ifPresent(log);
             }
         }
     }

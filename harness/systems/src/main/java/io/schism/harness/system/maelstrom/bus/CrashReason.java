@@ -31,7 +31,7 @@ final class CrashReason {
     private CrashReason() {}
 
     /** Returns the last fatal error, or else the last unindented line that is not noise. Empty if there is neither. */
-    static Optional<String> in(List<String> lines) {
+    static Optional<String> find(List<String> lines) {
         String fallback = null;
         for (int i = lines.size() - 1; i >= 0; i--) {
             String line = lines.get(i);
@@ -39,20 +39,22 @@ final class CrashReason {
             if (line.isBlank() || Character.isWhitespace(line.charAt(0))) {
                 continue;
             }
-            String words = line.strip();
-            if (REASON.matcher(words).matches()) {
-                return Optional.of(whole(words, lines, i));
+            String text = line.strip();
+            if (REASON.matcher(text).matches()) {
+                return Optional.of(withContinuation(text, lines, i));
             }
-            if (fallback == null && !NOISE.matcher(words).matches()) {
-                fallback = words;
+            if (fallback == null && !NOISE.matcher(text).matches()) {
+                fallback = text;
             }
         }
         return Optional.ofNullable(fallback);
     }
 
     /** Appends the next line for Rust and C++, which print the error message there. */
-    private static String whole(String words, List<String> lines, int at) {
-        boolean more = (words.startsWith("thread ") && words.endsWith(":")) || words.startsWith("terminate called ");
-        return more && at + 1 < lines.size() ? words + " " + lines.get(at + 1).strip() : words;
+    private static String withContinuation(String text, List<String> lines, int index) {
+        boolean continues = (text.startsWith("thread ") && text.endsWith(":")) || text.startsWith("terminate called ");
+        return continues && index + 1 < lines.size()
+                ? text + " " + lines.get(index + 1).strip()
+                : text;
     }
 }

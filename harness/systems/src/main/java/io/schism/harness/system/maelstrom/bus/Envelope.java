@@ -28,15 +28,15 @@ public record Envelope(long id, String origin, String src, String dest, String b
     /** Formats a name as a JSON string, with a fast path for names that need no escaping. */
     static String quoted(String name) {
         for (int i = 0; i < name.length(); i++) {
-            char letter = name.charAt(i);
-            if (letter < '-' || letter > 'z' || letter == '\\') {
-                return quotedWithCare(name);
+            char c = name.charAt(i);
+            if (c < '-' || c > 'z' || c == '\\') {
+                return escapeAndQuote(name);
             }
         }
         return "\"" + name + "\"";
     }
 
-    private static String quotedWithCare(String name) {
+    private static String escapeAndQuote(String name) {
         return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\"";
     }
 
@@ -46,20 +46,20 @@ public record Envelope(long id, String origin, String src, String dest, String b
      * @param src the declared sender, or null
      * @param dest the recipient, or null
      * @param body the body, or null if it is missing or not an object
-     * @param foreign a top-level key that the protocol does not define, or null
+     * @param unknownKey a top-level key that the protocol does not define, or null
      */
-    record Written(
+    record ParsedLine(
             @Nullable String src,
             @Nullable String dest,
             @Nullable String body,
-            @Nullable String foreign) {}
+            @Nullable String unknownKey) {}
 
     /**
      * Parses a line of node output. The body is validated but not deserialized, since most messages are only forwarded.
      *
      * @throws IOException if the line is not exactly one JSON object
      */
-    static Written read(String line) throws IOException {
+    static ParsedLine parse(String line) throws IOException {
         try (JsonParser parser = JSON.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
@@ -67,7 +67,7 @@ public record Envelope(long id, String origin, String src, String dest, String b
             String src = null;
             String dest = null;
             String body = null;
-            String foreign = null;
+            String unknownKey = null;
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 JsonToken value = parser.nextToken();
@@ -83,14 +83,14 @@ public record Envelope(long id, String origin, String src, String dest, String b
                     }
                     default -> {
                         parser.skipChildren();
-                        foreign = name;
+                        unknownKey = name;
                     }
                 }
             }
             if (parser.nextToken() != null) {
                 throw new IOException("more than one JSON object");
             }
-            return new Written(src, dest, body, foreign);
+            return new ParsedLine(src, dest, body, unknownKey);
         }
     }
 }

@@ -21,7 +21,7 @@ public record Latency(Duration mean, Distribution distribution) {
     }
 
     /** Samples the latency of one message, in nanoseconds. */
-    long draw() {
+    long sampleNanos() {
         long nanos = mean.toNanos();
         if (nanos == 0) {
             return 0;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * delivered in the order they were sent. Thread-safe.
  */
 public final class Mailbox implements AutoCloseable {
-    private final DelayQueue<Letter> queue = new DelayQueue<>();
+    private final DelayQueue<ScheduledMessage> queue = new DelayQueue<>();
     private final Handler handler;
     private final Thread thread;
 
@@ -22,10 +22,10 @@ public final class Mailbox implements AutoCloseable {
          *
          * @throws IOException if the recipient is gone; this stops delivery
          */
-        void take(Envelope message) throws IOException;
+        void handle(Envelope message) throws IOException;
 
         /** Called when no further message is due yet. */
-        default void idle() throws IOException {}
+        default void onIdle() throws IOException {}
     }
 
     /** Starts the delivery thread, which runs until the mailbox is closed or the handler throws. */
@@ -37,18 +37,18 @@ public final class Mailbox implements AutoCloseable {
 
     /** Schedules a message for delivery at {@code due}, a {@link System#nanoTime()} value. */
     public void put(Envelope message, long due) {
-        queue.put(new Letter(message, due));
+        queue.put(new ScheduledMessage(message, due));
     }
 
     private void deliver() {
         try {
             while (true) {
-                Letter letter = queue.poll();
-                if (letter == null) {
-                    handler.idle();
-                    letter = queue.take();
+                ScheduledMessage scheduled = queue.poll();
+                if (scheduled == null) {
+                    handler.onIdle();
+                    scheduled = queue.take();
                 }
-                handler.take(letter.message());
+                handler.handle(scheduled.message());
             }
         } catch (IOException | InterruptedException gone) {
             queue.clear();
@@ -60,7 +60,7 @@ public final class Mailbox implements AutoCloseable {
         thread.interrupt();
     }
 
-    private record Letter(Envelope message, long due) implements Delayed {
+    private record ScheduledMessage(Envelope message, long due) implements Delayed {
         @Override
         public long getDelay(TimeUnit unit) {
             return unit.convert(due - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -68,11 +68,11 @@ public final class Mailbox implements AutoCloseable {
 
         @Override
         public int compareTo(Delayed other) {
-            Letter letter = (Letter) other;
-            int byTime = Long.signum(due - letter.due);
+            ScheduledMessage scheduled = (ScheduledMessage) other;
+            int byTime = Long.signum(due - scheduled.due);
             return byTime != 0
                     ? byTime
-                    : Long.compare(message.id(), letter.message().id());
+                    : Long.compare(message.id(), scheduled.message().id());
         }
     }
 }

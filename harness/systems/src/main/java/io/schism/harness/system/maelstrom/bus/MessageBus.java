@@ -1,6 +1,6 @@
 package io.schism.harness.system.maelstrom.bus;
 
-import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations.Severity;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
@@ -24,57 +24,57 @@ import java.util.function.Consumer;
  */
 public final class MessageBus implements AutoCloseable {
     /** Address from which the harness sends its own requests. Faults do not affect these messages. */
-    static final String OPERATOR = "c0";
+    static final String HARNESS_CLIENT = "c0";
 
     /** Number of requests without a response after which a node counts as unresponsive. */
-    private static final int SUSPICIOUS = 3;
+    private static final int UNRESPONSIVE_THRESHOLD = 3;
     /** Sentinel count for a node that has responded to a request type at least once. */
-    private static final Integer ANSWERS = -1;
+    private static final Integer HAS_RESPONDED = -1;
 
-    private static final long LATEST_COPY = 200_000_000;
+    private static final long MAX_DUPLICATE_DELAY_NANOS = 200_000_000;
 
     private final Map<String, Recipient> recipients = new ConcurrentHashMap<>();
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     /** Number of requests without a response, by node and request type. */
-    private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
+    private final Map<String, Integer> noResponse = new ConcurrentHashMap<>();
 
     /** Number of consecutive client requests without a response, by node. */
-    private final Map<String, Integer> silence = new ConcurrentHashMap<>();
+    private final Map<String, Integer> consecutiveTimeouts = new ConcurrentHashMap<>();
 
-    private final LongAdder cutOff = new LongAdder();
+    private final LongAdder blockedRequests = new LongAdder();
     private final AtomicLong messages = new AtomicLong();
     private final AtomicLong clients = new AtomicLong();
     private final TrafficLog log = new TrafficLog();
     private final Latency latency;
-    private final Mistakes mistakes;
+    private final ProtocolViolations violations;
     private final BusLinks links;
-    private final Requester operator;
-    private final Consumer<Envelope> sent;
-    private final Consumer<Envelope> received;
-    private volatile boolean begun;
+    private final Requester harnessClient;
+    private final Consumer<Envelope> onSend;
+    private final Consumer<Envelope> onReceive;
+    private volatile boolean historyStarted;
     private volatile boolean closed;
 
     /** Creates a bus without message listeners. */
-    public MessageBus(Latency latency, Consumer<String> narrator) {
-        this(latency, narrator, message -> {}, message -> {});
+    public MessageBus(Latency latency, Consumer<String> warnings) {
+        this(latency, warnings, message -> {}, message -> {});
     }
 
     /**
      * Creates a bus with message listeners.
      *
-     * @param narrator receives warnings to show to the user immediately
-     * @param sent called for every message when it is sent
-     * @param received called for every message when it is delivered
+     * @param warnings receives warnings to show to the user immediately
+     * @param onSend called for every message when it is sent
+     * @param onReceive called for every message when it is delivered
      */
     public MessageBus(
-            Latency latency, Consumer<String> narrator, Consumer<Envelope> sent, Consumer<Envelope> received) {
-        this.sent = sent;
-        this.received = received;
+            Latency latency, Consumer<String> warnings, Consumer<Envelope> onSend, Consumer<Envelope> onReceive) {
+        this.onSend = onSend;
+        this.onReceive = onReceive;
         this.latency = latency;
-        this.mistakes = new Mistakes(narrator);
-        this.links = new BusLinks(narrator);
-        this.operator = new Requester(OPERATOR, this);
-        recipients.put(OPERATOR, operator);
+        this.violations = new ProtocolViolations(warnings);
+        this.links = new BusLinks(warnings);
+        this.harnessClient = new Requester(HARNESS_CLIENT, this);
+        recipients.put(HARNESS_CLIENT, harnessClient);
     }
 
     /** A node, client or service that receives messages. */
@@ -91,18 +91,18 @@ public final class MessageBus implements AutoCloseable {
 
     /** Aligns the message log's timestamps with the history, whose clock currently reads {@code nanos}. */
     public void historyBegins(long nanos) {
-        begun = true;
+        historyStarted = true;
         log.begin(nanos);
     }
 
     /** Returns whether the history has started, which means that cluster startup succeeded. */
-    boolean begun() {
-        return begun;
+    boolean historyStarted() {
+        return historyStarted;
     }
 
     /** Returns the protocol violations recorded so far. */
-    public Mistakes mistakes() {
-        return mistakes;
+    public ProtocolViolations violations() {
+        return violations;
     }
 
     /** Returns the control for network faults between nodes, and between clients and nodes. */
@@ -111,8 +111,8 @@ public final class MessageBus implements AutoCloseable {
     }
 
     /** Returns the number of messages sent between nodes, or between nodes and services. */
-    public long betweenNodes() {
-        return log.betweenNodes();
+    public long interNodeMessages() {
+        return log.interNodeMessages();
     }
 
     /** Returns the number of messages that a node has sent to nodes and services. */
@@ -131,49 +131,49 @@ public final class MessageBus implements AutoCloseable {
     }
 
     /** Registers the recipient for an address, replacing any previous one. */
-    public void join(String name, Recipient recipient) {
+    public void register(String name, Recipient recipient) {
         recipients.put(name, recipient);
     }
 
     /** Unregisters a recipient, unless another one has since been registered for the address. */
-    void leave(String name, Recipient recipient) {
+    void unregister(String name, Recipient recipient) {
         recipients.remove(name, recipient);
     }
 
-    Requester operator() {
-        return operator;
+    Requester harnessClient() {
+        return harnessClient;
     }
 
     /** Returns the nodes that did not respond to their last three or more client requests, sorted. */
-    public List<String> silentNodes() {
+    public List<String> unresponsiveNodes() {
         return nodes.values().stream()
                 .sorted()
                 .map(Node::name)
-                .filter(node -> silence.getOrDefault(node, 0) >= SUSPICIOUS)
+                .filter(node -> consecutiveTimeouts.getOrDefault(node, 0) >= UNRESPONSIVE_THRESHOLD)
                 .toList();
     }
 
     /** Returns whether a running process is registered for this node. */
-    boolean runs(String node) {
+    boolean isRunning(String node) {
         return recipients.containsKey(node);
     }
 
     /**
      * Returns the number of client requests that got no response because a fault dropped them or took their node down.
      */
-    public long cutOff() {
-        return cutOff.sum();
+    public long blockedRequests() {
+        return blockedRequests.sum();
     }
 
-    void countCutOff() {
-        cutOff.increment();
+    void countBlockedRequest() {
+        blockedRequests.increment();
     }
 
     /** Records that the node responded to a request of this type. */
-    void answered(String node, String type) {
-        silence.remove(node);
-        if (!ANSWERS.equals(unanswered.get(node + " " + type))) {
-            unanswered.put(node + " " + type, ANSWERS);
+    void recordResponse(String node, String type) {
+        consecutiveTimeouts.remove(node);
+        if (!HAS_RESPONDED.equals(noResponse.get(node + " " + type))) {
+            noResponse.put(node + " " + type, HAS_RESPONDED);
         }
     }
 
@@ -181,18 +181,19 @@ public final class MessageBus implements AutoCloseable {
      * Records a request that got no response. Warns if the node has never responded to this request type, because the
      * cause is then more likely the program than the network.
      */
-    void unanswered(String node, String type) {
-        silence.merge(node, 1, Integer::sum);
-        Integer count = unanswered.computeIfPresent(
-                node + " " + type, (key, before) -> before.equals(ANSWERS) ? ANSWERS : Integer.valueOf(before + 1));
+    void noResponse(String node, String type) {
+        consecutiveTimeouts.merge(node, 1, Integer::sum);
+        Integer count = noResponse.computeIfPresent(
+                node + " " + type,
+                (key, before) -> before.equals(HAS_RESPONDED) ? HAS_RESPONDED : Integer.valueOf(before + 1));
         if (count == null) {
-            unanswered.putIfAbsent(node + " " + type, 1);
-        } else if (count == SUSPICIOUS && recipients.get(node) instanceof NodeStreams streams) {
-            mistakes.add(
+            noResponse.putIfAbsent(node + " " + type, 1);
+        } else if (count == UNRESPONSIVE_THRESHOLD && recipients.get(node) instanceof NodeStreams streams) {
+            violations.add(
                     node,
                     "silent about " + type,
-                    Weight.HARMLESS,
-                    node + " has not responded to any " + type + " request yet" + streams.lastWords());
+                    Severity.WARNING,
+                    node + " has not responded to any " + type + " request yet" + streams.failureSuffix());
         }
     }
 
@@ -211,9 +212,9 @@ public final class MessageBus implements AutoCloseable {
 
     private void send(String origin, String src, String dest, String body) {
         Envelope message = new Envelope(messages.incrementAndGet(), origin, src, dest, body, System.nanoTime());
-        sent.accept(message);
-        boolean between = !client(origin) && !client(dest);
-        if (between) {
+        onSend.accept(message);
+        boolean interNode = !client(origin) && !client(dest);
+        if (interNode) {
             log.sentBetweenNodes(origin);
         }
         Recipient recipient = recipients.get(dest);
@@ -221,35 +222,37 @@ public final class MessageBus implements AutoCloseable {
             lost(message, nodes.containsKey(dest) ? "down" : "nobody");
             // A late response to a client that timed out and was closed is not a violation.
             if (!nodes.containsKey(dest) && !client(dest)) {
-                mistakes.add(
+                violations.add(
                         origin,
                         "to a node that does not exist",
-                        Weight.GRAVE,
-                        origin + " sent a message to unknown destination \"" + Mistakes.quoted(dest) + "\": "
-                                + Mistakes.quoted(body) + "; valid destinations are " + String.join(", ", known()));
+                        Severity.ERROR,
+                        origin + " sent a message to unknown destination \"" + ProtocolViolations.excerpt(dest) + "\": "
+                                + ProtocolViolations.excerpt(body) + "; valid destinations are "
+                                + String.join(", ", knownDestinations()));
             }
             return;
         }
-        BusLinks.Delivery delivery =
-                direct(message) ? BusLinks.Delivery.UNHARMED : links.delivery(end(origin), end(dest));
+        BusLinks.Delivery delivery = exemptFromFaults(message)
+                ? BusLinks.Delivery.UNAFFECTED
+                : links.delivery(endpoint(origin), endpoint(dest));
         if (delivery.copies() == 0) {
             lost(message, "cut");
         }
-        long due = message.sent() + (between ? latency.draw() : 0) + delivery.delay();
+        long due = message.sent() + (interNode ? latency.sampleNanos() : 0) + delivery.delay();
         for (int copy = 0; copy < delivery.copies(); copy++) {
             // Delay duplicates, so that other events can happen between the original and the duplicate.
             recipient.receive(
-                    message, copy == 0 ? due : due + ThreadLocalRandom.current().nextLong(LATEST_COPY));
+                    message, copy == 0 ? due : due + ThreadLocalRandom.current().nextLong(MAX_DUPLICATE_DELAY_NANOS));
         }
     }
 
     /** Records the arrival of a message. Returns false, and drops it, if its link was partitioned in the meantime. */
-    public boolean arrives(Envelope message) {
-        if (!direct(message) && links.cut(end(message.origin()), end(message.dest()))) {
+    public boolean tryDeliver(Envelope message) {
+        if (!exemptFromFaults(message) && links.isPartitioned(endpoint(message.origin()), endpoint(message.dest()))) {
             lost(message, "cut");
             return false;
         }
-        received.accept(message);
+        onReceive.accept(message);
         log.arrived(message);
         return true;
     }
@@ -259,19 +262,19 @@ public final class MessageBus implements AutoCloseable {
         lost(message, "down");
     }
 
-    private void lost(Envelope message, String why) {
-        log.lost(message, why);
-        for (String end : List.of(message.origin(), message.dest())) {
-            if (client(end) && recipients.get(end) instanceof Requester requester) {
-                requester.cutOff();
+    private void lost(Envelope message, String reason) {
+        log.lost(message, reason);
+        for (String endpoint : List.of(message.origin(), message.dest())) {
+            if (client(endpoint) && recipients.get(endpoint) instanceof Requester requester) {
+                requester.blocked();
             }
         }
     }
 
     /** Returns whether the message is exempt from faults, as all traffic to and from services or the harness is. */
-    private boolean direct(Envelope message) {
-        return message.origin().equals(OPERATOR)
-                || message.dest().equals(OPERATOR)
+    private boolean exemptFromFaults(Envelope message) {
+        return message.origin().equals(HARNESS_CLIENT)
+                || message.dest().equals(HARNESS_CLIENT)
                 || (!client(message.origin()) && !nodes.containsKey(message.origin()))
                 || (!client(message.dest()) && !nodes.containsKey(message.dest()));
     }
@@ -280,11 +283,12 @@ public final class MessageBus implements AutoCloseable {
      * Returns whether the message may be delivered before the node completes its handshake. This applies to the
      * handshake itself, and to service responses that the node may need in order to complete it.
      */
-    boolean early(Envelope message) {
-        return message.origin().equals(OPERATOR) || (!client(message.origin()) && !nodes.containsKey(message.origin()));
+    boolean allowedDuringHandshake(Envelope message) {
+        return message.origin().equals(HARNESS_CLIENT)
+                || (!client(message.origin()) && !nodes.containsKey(message.origin()));
     }
 
-    private Node end(String name) {
+    private Node endpoint(String name) {
         return nodes.getOrDefault(name, Node.CLIENTS);
     }
 
@@ -293,62 +297,66 @@ public final class MessageBus implements AutoCloseable {
     }
 
     /** Returns the valid destinations: nodes first, then services. */
-    private Set<String> known() {
-        Set<String> known = new LinkedHashSet<>();
-        nodes.values().stream().sorted().map(Node::name).forEach(known::add);
-        recipients.keySet().stream().filter(name -> !client(name)).sorted().forEach(known::add);
-        return known;
+    private Set<String> knownDestinations() {
+        Set<String> knownDestinations = new LinkedHashSet<>();
+        nodes.values().stream().sorted().map(Node::name).forEach(knownDestinations::add);
+        recipients.keySet().stream().filter(name -> !client(name)).sorted().forEach(knownDestinations::add);
+        return knownDestinations;
     }
 
     /** Validates and routes a line that a node wrote to its standard output. */
-    void heard(String node, String line) {
-        Envelope.Written written;
+    void handleOutputLine(String node, String line) {
+        Envelope.ParsedLine parsed;
         try {
-            written = Envelope.read(line);
+            parsed = Envelope.parse(line);
         } catch (IOException stray) {
-            boolean meant = line.strip().startsWith("{");
-            mistakes.add(
+            boolean looksLikeJson = line.strip().startsWith("{");
+            violations.add(
                     node,
-                    meant ? "broken JSON" : "no message",
-                    meant ? Weight.GRAVE : Weight.HARMLESS,
-                    meant
-                            ? node + " sent a message that is not valid JSON: " + Mistakes.quoted(line)
+                    looksLikeJson ? "broken JSON" : "no message",
+                    looksLikeJson ? Severity.ERROR : Severity.WARNING,
+                    looksLikeJson
+                            ? node + " sent a message that is not valid JSON: " + ProtocolViolations.excerpt(line)
                                     + "; each message must be one complete JSON object on a single line"
-                            : node + " wrote \"" + Mistakes.quoted(line)
+                            : node + " wrote \"" + ProtocolViolations.excerpt(line)
                                     + "\" to standard output, which is reserved for messages; log to standard error instead");
             return;
         }
-        String dest = written.dest();
-        String body = written.body();
+        String dest = parsed.dest();
+        String body = parsed.body();
         if (dest == null || body == null) {
-            mistakes.add(
+            violations.add(
                     node,
                     "malformed",
-                    Weight.GRAVE,
+                    Severity.ERROR,
                     node + " sent a message whose "
                             + (dest == null
                                     ? "\"dest\" is missing or not a string"
                                     : "\"body\" is missing or not an object")
-                            + ": " + Mistakes.quoted(line) + "; every message needs \"src\", \"dest\" and \"body\"");
+                            + ": " + ProtocolViolations.excerpt(line)
+                            + "; every message needs \"src\", \"dest\" and \"body\"");
             return;
         }
-        if (written.foreign() != null) {
-            mistakes.add(
+        if (parsed.unknownKey() != null) {
+            violations.add(
                     node,
                     "foreign key",
-                    Weight.HARMLESS,
-                    node + " sent a message with the unknown top-level key \"" + Mistakes.quoted(written.foreign())
-                            + "\"; only \"src\", \"dest\" and \"body\" are allowed: " + Mistakes.quoted(line));
+                    Severity.WARNING,
+                    node + " sent a message with the unknown top-level key \""
+                            + ProtocolViolations.excerpt(parsed.unknownKey())
+                            + "\"; only \"src\", \"dest\" and \"body\" are allowed: "
+                            + ProtocolViolations.excerpt(line));
         }
-        String src = written.src();
+        String src = parsed.src();
         if (src == null || !(client(src) || nodes.containsKey(src))) {
-            mistakes.add(
+            violations.add(
                     node,
                     "wrong sender",
-                    Weight.HARMLESS,
+                    Severity.WARNING,
                     node + " sent a message whose \"src\" is "
-                            + (src == null ? "missing" : "\"" + Mistakes.quoted(src) + "\"") + "; expected \""
-                            + node + "\": " + Mistakes.quoted(line));
+                            + (src == null ? "missing" : "\"" + ProtocolViolations.excerpt(src) + "\"")
+                            + "; expected \""
+                            + node + "\": " + ProtocolViolations.excerpt(line));
             src = node;
         }
         send(node, src, dest, body);

@@ -3,7 +3,7 @@ package io.schism.harness.system.maelstrom.bus;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.history.ErrorKind;
-import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations.Severity;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeClient implements AutoCloseable {
     /** Maelstrom's definite error codes: the request did not take effect. */
-    private static final Set<Integer> DEFINITE = Set.of(1, 10, 11, 12, 14, 20, 21, 22, 30);
+    private static final Set<Integer> DEFINITE_CODES = Set.of(1, 10, 11, 12, 14, 20, 21, 22, 30);
     /** Error codes that mean the node is unavailable: node-not-found and temporarily-unavailable. */
-    private static final Set<Integer> NOT_SERVING = Set.of(1, 11);
+    private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1, 11);
 
     private static final int NOT_SUPPORTED = 10;
     private static final int CRASH = 13;
@@ -30,14 +30,14 @@ public final class NodeClient implements AutoCloseable {
     private final MessageBus bus;
     private final Requester requester;
     private final String node;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** Creates a client whose requests time out after {@code patience}. */
-    public NodeClient(MessageBus bus, String node, Duration patience) {
+    public NodeClient(MessageBus bus, String node, Duration timeout) {
         this.bus = bus;
         this.requester = bus.client();
         this.node = node;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -46,7 +46,7 @@ public final class NodeClient implements AutoCloseable {
      * @param node the node that responded
      * @param body the response body
      */
-    public record NodeAnswer(String node, ObjectNode body) {
+    public record NodeResponse(String node, ObjectNode body) {
         /** Returns the error code, or -1 if this is not an error or has no code. */
         public int error() {
             return body.path("type").asText().equals("error")
@@ -66,22 +66,22 @@ public final class NodeClient implements AutoCloseable {
         }
 
         /** Converts an error response to an outcome by its code, and any other response with {@code success}. */
-        public Outcome outcome(boolean readOnly, Function<NodeAnswer, Outcome> success) {
+        public Outcome outcome(boolean readOnly, Function<NodeResponse, Outcome> success) {
             if (!body.path("type").asText().equals("error")) {
                 return success.apply(this);
             }
-            String words = "error " + error() + ": "
-                    + Mistakes.quoted(body.path("text").asText("no text"));
-            if (NOT_SERVING.contains(error())) {
-                return Outcome.refused(ErrorKind.UNAVAILABLE, "unavailable: " + words);
+            String message = "error " + error() + ": "
+                    + ProtocolViolations.excerpt(body.path("text").asText("no text"));
+            if (UNAVAILABLE_CODES.contains(error())) {
+                return Outcome.refused(ErrorKind.UNAVAILABLE, "unavailable: " + message);
             }
-            if (DEFINITE.contains(error())) {
-                return Outcome.fail(errorKind(ErrorKind.PRECONDITION_FAILED), words);
+            if (DEFINITE_CODES.contains(error())) {
+                return Outcome.fail(errorKind(ErrorKind.PRECONDITION_FAILED), message);
             }
             // An indefinite error is not a failed precondition. A read has no effect, so it can still be a failure.
             return readOnly
-                    ? Outcome.fail(ErrorKind.OTHER, "other: " + words)
-                    : Outcome.info(errorKind(ErrorKind.UNCLASSIFIED), words);
+                    ? Outcome.fail(ErrorKind.OTHER, "other: " + message)
+                    : Outcome.info(errorKind(ErrorKind.UNCLASSIFIED), message);
         }
 
         /** Classifies the error codes that the protocol defines. */
@@ -102,111 +102,113 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Sends a request without waiting for the response. */
-    public void tell(String type, Map<String, ?> fields) {
-        requester.tell(node, type, fields);
+    public void send(String type, Map<String, ?> fields) {
+        requester.send(node, type, fields);
     }
 
     /**
      * Sends a request and waits for the response.
      *
-     * @param form the schema of a successful response; a mismatch is recorded as a {@link Mistakes protocol violation}
+     * @param schema the schema of a successful response; a mismatch is recorded as a {@link ProtocolViolations protocol violation}
      * @throws StoreException if the node is not running, the request times out or the response is malformed
      */
-    public NodeAnswer ask(String type, Map<String, ?> fields, AnswerForm form) {
-        if (!bus.runs(node)) {
-            bus.unanswered(node, type);
-            bus.countCutOff();
+    public NodeResponse call(String type, Map<String, ?> fields, ResponseSchema schema) {
+        if (!bus.isRunning(node)) {
+            bus.noResponse(node, type);
+            bus.countBlockedRequest();
             throw new StoreException(StoreException.Kind.NOT_SENT, node + " is not running", null);
         }
-        Requester.Reply reply = requester.ask(node, type, fields, patience).orElseThrow(() -> silent(type));
-        bus.answered(node, type);
+        Requester.Reply reply = requester.call(node, type, fields, timeout).orElseThrow(() -> timedOut(type));
+        bus.recordResponse(node, type);
         ObjectNode body = reply.body();
         boolean error = body.path("type").asText().equals("error");
         if (error) {
-            noteError(type, new NodeAnswer(reply.node(), body));
-            return new NodeAnswer(reply.node(), body);
+            warnIfUnintended(type, new NodeResponse(reply.node(), body));
+            return new NodeResponse(reply.node(), body);
         }
-        Optional<String> fault = form.fault(body);
-        if (fault.isPresent()) {
+        Optional<String> problem = schema.validate(body);
+        if (problem.isPresent()) {
             throw new StoreException(
-                    StoreException.Kind.OTHER, wrong(type, new NodeAnswer(reply.node(), body), fault.get()), null);
+                    StoreException.Kind.OTHER,
+                    reportMalformed(type, new NodeResponse(reply.node(), body), problem.get()),
+                    null);
         }
-        form.foreign(body)
-                .ifPresent(key -> bus.mistakes()
+        schema.unknownField(body)
+                .ifPresent(key -> bus.violations()
                         .add(
                                 reply.node(),
                                 "foreign key in " + type,
-                                Weight.HARMLESS,
+                                Severity.WARNING,
                                 reply.node() + " responded to " + type + " with the unknown key \""
-                                        + Mistakes.quoted(key) + "\", which was ignored: "
-                                        + Mistakes.quoted(body.toString())));
-        return new NodeAnswer(reply.node(), body);
+                                        + ProtocolViolations.excerpt(key) + "\", which was ignored: "
+                                        + ProtocolViolations.excerpt(body.toString())));
+        return new NodeResponse(reply.node(), body);
     }
 
     /**
-     * Records a malformed response as a {@link Mistakes protocol violation}.
+     * Records a malformed response as a {@link ProtocolViolations protocol violation}.
      *
-     * @param fault the problem and the expected behaviour
+     * @param problem the problem and the expected behaviour
      * @return the complete violation message
      */
-    public String wrong(String type, NodeAnswer answer, String fault) {
-        String sentence = answer.node() + " responded to " + type + " with "
-                + Mistakes.quoted(answer.body().toString()) + ": " + fault;
-        bus.mistakes().add(answer.node(), "response to " + type, Weight.GRAVE, sentence);
-        return sentence;
+    public String reportMalformed(String type, NodeResponse response, String problem) {
+        String message = response.node() + " responded to " + type + " with "
+                + ProtocolViolations.excerpt(response.body().toString()) + ": " + problem;
+        bus.violations().add(response.node(), "response to " + type, Severity.ERROR, message);
+        return message;
     }
 
-    private StoreException silent(String type) {
-        bus.unanswered(node, type);
-        if (requester.takeCutOff()) {
-            bus.countCutOff();
+    private StoreException timedOut(String type) {
+        bus.noResponse(node, type);
+        if (requester.getAndClearBlocked()) {
+            bus.countBlockedRequest();
         }
         return new StoreException(
                 StoreException.Kind.TIMEOUT,
-                node + " did not respond to " + type + " within " + patience.toMillis() + " ms",
+                node + " did not respond to " + type + " within " + timeout.toMillis() + " ms",
                 null);
     }
 
     /** Warns about errors that are probably unintended: missing codes, crashes and unsupported request types. */
-    private void noteError(String type, NodeAnswer answer) {
-        String text = Mistakes.quoted(answer.body().path("text").asText("no text"));
-        if (!answer.body().path("code").isIntegralNumber()) {
-            bus.mistakes()
+    private void warnIfUnintended(String type, NodeResponse response) {
+        String text = ProtocolViolations.excerpt(response.body().path("text").asText("no text"));
+        if (!response.body().path("code").isIntegralNumber()) {
+            bus.violations()
                     .add(
-                            answer.node(),
+                            response.node(),
                             "error without a code",
-                            Weight.HARMLESS,
-                            answer.node() + " responded to " + type + " with an error that has no integer \"code\": "
+                            Severity.WARNING,
+                            response.node() + " responded to " + type + " with an error that has no integer \"code\": "
                                     + text + "; the outcome of the request is indeterminate");
-        } else if (answer.error() == CRASH) {
-            bus.mistakes()
+        } else if (response.error() == CRASH) {
+            bus.violations()
                     .add(
-                            answer.node(),
+                            response.node(),
                             "crash in " + type + " " + text.replaceAll("\\d+", ""),
-                            Weight.HARMLESS,
-                            answer.node() + " responded to " + type + " with error 13: " + text);
-        } else if (answer.error() == NOT_SUPPORTED) {
-            bus.mistakes()
+                            Severity.WARNING,
+                            response.node() + " responded to " + type + " with error 13: " + text);
+        } else if (response.error() == NOT_SUPPORTED) {
+            bus.violations()
                     .add(
-                            answer.node(),
+                            response.node(),
                             "unknown " + type,
-                            Weight.HARMLESS,
-                            unknown(answer.node(), type) + " (" + text + ")");
+                            Severity.WARNING,
+                            unsupportedMessage(response.node(), type) + " (" + text + ")");
         }
     }
 
     /** Warns that the node returned 0 instead of null for a missing key. */
-    public void noteZero() {
-        bus.mistakes()
+    public void warnZeroForMissingKey() {
+        bus.violations()
                 .add(
                         node,
                         "zero",
-                        Weight.HARMLESS,
+                        Severity.WARNING,
                         node + " returned 0 for a key that does not exist; expected null, so it was treated as null");
     }
 
     /** Formats the message for a node that does not support a request type of its workload. */
-    static String unknown(String node, String type) {
+    static String unsupportedMessage(String node, String type) {
         return node + " does not support `" + type + "`; is your program for another workload?";
     }
 

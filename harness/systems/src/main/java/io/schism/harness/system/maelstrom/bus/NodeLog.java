@@ -18,13 +18,13 @@ import java.util.function.Consumer;
  */
 final class NodeLog {
     /** Size limit of the file, so that a node that logs every message of a message storm cannot fill the disk. */
-    private static final long MOST_IN_FILE = 50_000_000;
+    private static final long MAX_FILE_BYTES = 50_000_000;
 
-    private static final int KEPT = 32_000;
+    private static final int TAIL_CHARS = 32_000;
 
     private final Path file;
     private final Consumer<String> listener;
-    private final StringBuilder last = new StringBuilder();
+    private final StringBuilder tail = new StringBuilder();
     private final Thread reader;
 
     /** Starts capturing. {@code listener} is called for every line and must not block. */
@@ -35,44 +35,44 @@ final class NodeLog {
     }
 
     private void read(Process process) {
-        try (Reader errors = new InputStreamReader(process.getErrorStream(), StandardCharsets.UTF_8);
-                Writer copy = Files.newBufferedWriter(
+        try (Reader stderr = new InputStreamReader(process.getErrorStream(), StandardCharsets.UTF_8);
+                Writer writer = Files.newBufferedWriter(
                         file, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            long room = MOST_IN_FILE - Files.size(file);
-            char[] part = new char[8192];
+            long remaining = MAX_FILE_BYTES - Files.size(file);
+            char[] buffer = new char[8192];
             StringBuilder line = new StringBuilder();
-            for (int read = errors.read(part); read >= 0; read = errors.read(part)) {
-                keep(part, read);
-                if (room > 0) {
-                    room -= read;
-                    copy.write(part, 0, read);
-                    copy.write(room > 0 ? "" : "\n… truncated: the log reached its size limit\n");
-                    copy.flush();
+            for (int read = stderr.read(buffer); read >= 0; read = stderr.read(buffer)) {
+                appendToTail(buffer, read);
+                if (remaining > 0) {
+                    remaining -= read;
+                    writer.write(buffer, 0, read);
+                    writer.write(remaining > 0 ? "" : "\n… truncated: the log reached its size limit\n");
+                    writer.flush();
                 }
-                tell(line.append(part, 0, read));
+                emitLines(line.append(buffer, 0, read));
             }
         } catch (IOException killed) {
             // The stream closes when the process dies. A full disk loses the log but must not fail the run.
         }
     }
 
-    private void tell(StringBuilder line) {
+    private void emitLines(StringBuilder line) {
         for (int end = line.indexOf("\n"); end >= 0; end = line.indexOf("\n")) {
             listener.accept(line.substring(0, end));
             line.delete(0, end + 1);
         }
     }
 
-    private synchronized void keep(char[] part, int length) {
-        last.append(part, 0, length);
-        if (last.length() > 2 * KEPT) {
-            last.delete(0, last.length() - KEPT);
+    private synchronized void appendToTail(char[] buffer, int length) {
+        tail.append(buffer, 0, length);
+        if (tail.length() > 2 * TAIL_CHARS) {
+            tail.delete(0, tail.length() - TAIL_CHARS);
         }
     }
 
     /** Returns the most recent lines. */
     synchronized List<String> lines() {
-        return last.toString().lines().toList();
+        return tail.toString().lines().toList();
     }
 
     /** Waits up to one second for the remaining output of an exited process. */

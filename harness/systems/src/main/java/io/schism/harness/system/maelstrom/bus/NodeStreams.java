@@ -1,6 +1,6 @@
 package io.schism.harness.system.maelstrom.bus;
 
-import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations.Severity;
 import io.schism.nemesis.DaemonThread;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -24,36 +24,36 @@ import java.util.function.Consumer;
  */
 public final class NodeStreams implements MessageBus.Recipient {
     /** Exit codes for SIGKILL and SIGTERM (128 + signal number). */
-    private static final List<Integer> KILLED = List.of(128 + 9, 128 + 15);
+    private static final List<Integer> KILLED_EXIT_CODES = List.of(128 + 9, 128 + 15);
 
     /** Timeout for {@code init}. Generous, because a JVM or a compiler may have to start on a busy machine. */
-    private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
+    private static final Duration INIT_TIMEOUT = Duration.ofSeconds(30);
 
     /** Timeout for each later handshake request. */
-    private static final Duration NEXT_ANSWER = Duration.ofSeconds(10);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Nanoseconds without output after which a complete JSON message is considered to be missing its newline. */
-    private static final long UNFINISHED = 2_000_000_000;
+    private static final long NEWLINE_TIMEOUT_NANOS = 2_000_000_000;
 
     private final String name;
     private final Process process;
     private final MessageBus bus;
     private final NodeLog log;
-    private final Lines lines = new Lines();
+    private final LineSplitter lines = new LineSplitter();
     private final Mailbox mailbox;
-    private final List<Envelope> waiting = new ArrayList<>();
+    private final List<Envelope> buffered = new ArrayList<>();
     private volatile boolean ready;
     /** Type of the handshake request in progress. */
-    private volatile String question = "init";
+    private volatile String pendingRequestType = "init";
     /** The error that failed the handshake, or an empty string. */
-    private volatile String hopeless = "";
+    private volatile String fatalError = "";
 
     /**
      * Attaches to the streams of a process and starts the handshake.
      *
      * @param log the file to which standard error is appended
      * @param listener called for every line of standard error
-     * @param introduction the fields of each handshake request, by type, in the order to send them
+     * @param handshake the fields of each handshake request, by type, in the order to send them
      */
     public NodeStreams(
             String name,
@@ -61,15 +61,15 @@ public final class NodeStreams implements MessageBus.Recipient {
             MessageBus bus,
             Path log,
             Consumer<String> listener,
-            Map<String, Map<String, ?>> introduction) {
+            Map<String, Map<String, ?>> handshake) {
         this.name = name;
         this.process = process;
         this.bus = bus;
         this.log = new NodeLog(name, process, log, listener);
         this.mailbox = new Mailbox(name, new Input(process.getOutputStream()));
-        bus.join(name, this);
-        DaemonThread.start("schism-stdout-" + name, this::hear);
-        DaemonThread.start("schism-handshake-" + name, () -> introduce(new LinkedHashMap<>(introduction)));
+        bus.register(name, this);
+        DaemonThread.start("schism-stdout-" + name, this::readOutput);
+        DaemonThread.start("schism-handshake-" + name, () -> performHandshake(new LinkedHashMap<>(handshake)));
     }
 
     /** Returns whether the process is alive and has completed the handshake. */
@@ -78,72 +78,74 @@ public final class NodeStreams implements MessageBus.Recipient {
     }
 
     /** Returns a one-line error that starts with the node's name if it can never become ready, otherwise empty. */
-    public Optional<String> hopeless() {
+    public Optional<String> fatalError() {
         if (ready) {
             return Optional.empty();
         }
         if (!process.isAlive()) {
             log.awaitEnd();
             // Programs often crash on a workload-specific request that they do not support.
-            return Optional.of(name + " exited while handling `" + question + "`" + lastWords()
-                    + (question.equals("init") ? "" : "; is your program for another workload?"));
+            return Optional.of(name + " exited while handling `" + pendingRequestType + "`" + failureSuffix()
+                    + (pendingRequestType.equals("init") ? "" : "; is your program for another workload?"));
         }
-        return lines.unfinished(UNFINISHED)
-                .map(this::withoutNewline)
-                .or(() -> Optional.of(hopeless).filter(why -> !why.isEmpty()));
+        return lines.unterminatedMessage(NEWLINE_TIMEOUT_NANOS)
+                .map(this::missingNewlineError)
+                .or(() -> Optional.of(fatalError).filter(error -> !error.isEmpty()));
     }
 
-    private String withoutNewline(String message) {
-        return name + " wrote a message without a trailing newline: " + Mistakes.quoted(message)
+    private String missingNewlineError(String message) {
+        return name + " wrote a message without a trailing newline: " + ProtocolViolations.excerpt(message)
                 + "; end every message with a newline and flush the output";
     }
 
-    private void introduce(Map<String, Map<String, ?>> introduction) {
-        for (Map.Entry<String, Map<String, ?>> each : introduction.entrySet()) {
-            String type = each.getKey();
-            question = type;
-            Duration patience = type.equals("init") ? FIRST_ANSWER : NEXT_ANSWER;
-            Optional<Requester.Reply> reply = bus.operator().ask(name, type, each.getValue(), patience);
-            String answered =
-                    reply.map(given -> given.body().path("type").asText()).orElse("");
-            if (!answered.equals(type + "_ok")) {
+    private void performHandshake(Map<String, Map<String, ?>> handshake) {
+        for (Map.Entry<String, Map<String, ?>> request : handshake.entrySet()) {
+            String type = request.getKey();
+            pendingRequestType = type;
+            Duration timeout = type.equals("init") ? INIT_TIMEOUT : HANDSHAKE_TIMEOUT;
+            Optional<Requester.Reply> reply = bus.harnessClient().call(name, type, request.getValue(), timeout);
+            String responseType =
+                    reply.map(response -> response.body().path("type").asText()).orElse("");
+            if (!responseType.equals(type + "_ok")) {
                 if (process.isAlive()) {
-                    hopeless = refusal(type, reply, patience);
-                    if (bus.begun()) {
+                    fatalError = handshakeError(type, reply, timeout);
+                    if (bus.historyStarted()) {
                         // A timeout is only a warning: a fault may have paused the node, or the machine may be busy.
-                        bus.mistakes().add(name, type, reply.isPresent() ? Weight.GRAVE : Weight.HARMLESS, hopeless);
+                        bus.violations()
+                                .add(name, type, reply.isPresent() ? Severity.ERROR : Severity.WARNING, fatalError);
                     }
                 }
                 return;
             }
         }
-        synchronized (waiting) {
+        synchronized (buffered) {
             ready = true;
-            waiting.forEach(message -> mailbox.put(message, message.sent()));
-            waiting.clear();
+            buffered.forEach(message -> mailbox.put(message, message.sent()));
+            buffered.clear();
         }
     }
 
-    private String refusal(String type, Optional<Requester.Reply> reply, Duration patience) {
-        String text =
-                reply.map(given -> Mistakes.quoted(given.body().toString())).orElse("");
+    private String handshakeError(String type, Optional<Requester.Reply> reply, Duration timeout) {
+        String text = reply.map(
+                        response -> ProtocolViolations.excerpt(response.body().toString()))
+                .orElse("");
         if (!type.equals("init")) {
-            return NodeClient.unknown(name, type)
+            return NodeClient.unsupportedMessage(name, type)
                     + (text.isEmpty() ? " It did not respond." : " It responded with " + text);
         }
         return name
                 + (text.isEmpty()
-                        ? " did not respond to init within " + patience.toSeconds() + " s"
+                        ? " did not respond to init within " + timeout.toSeconds() + " s"
                         : " responded to init with " + text)
                 + "; it must send init_ok with \"in_reply_to\", and flush its output after every line";
     }
 
     @Override
     public void receive(Envelope message, long due) {
-        if (!ready && !bus.early(message)) {
-            synchronized (waiting) {
+        if (!ready && !bus.allowedDuringHandshake(message)) {
+            synchronized (buffered) {
                 if (!ready) {
-                    waiting.add(message);
+                    buffered.add(message);
                     return;
                 }
             }
@@ -151,59 +153,59 @@ public final class NodeStreams implements MessageBus.Recipient {
         mailbox.put(message, due);
     }
 
-    private void hear() {
+    private void readOutput() {
         try (Reader output = new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)) {
-            lines.read(output, line -> bus.heard(name, line));
+            lines.read(output, line -> bus.handleOutputLine(name, line));
         } catch (IOException killed) {
             // The stream closes when the process dies.
         }
-        bus.leave(name, this);
+        bus.unregister(name, this);
         mailbox.close();
-        ended();
+        awaitExit();
     }
 
-    /** Splits output into lines. One thread reads; any thread may call {@link #unfinished}. */
-    static final class Lines {
+    /** Splits output into lines. One thread reads; any thread may call {@link #unterminatedMessage}. */
+    static final class LineSplitter {
         private final StringBuilder line = new StringBuilder();
-        private long since;
+        private long lastOutputNanos;
 
         /**
          * Passes on every complete, non-blank line. Ignores a final partial line, which a killed node may leave behind.
          */
-        void read(Reader output, Consumer<String> taker) throws IOException {
-            char[] part = new char[8192];
-            for (int read = output.read(part); read >= 0; read = output.read(part)) {
-                for (String whole : add(part, read)) {
-                    taker.accept(whole);
+        void read(Reader output, Consumer<String> consumer) throws IOException {
+            char[] buffer = new char[8192];
+            for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
+                for (String complete : add(buffer, read)) {
+                    consumer.accept(complete);
                 }
             }
         }
 
-        private synchronized List<String> add(char[] part, int length) {
-            List<String> whole = new ArrayList<>();
+        private synchronized List<String> add(char[] buffer, int length) {
+            List<String> complete = new ArrayList<>();
             int begin = 0;
             for (int i = 0; i < length; i++) {
-                if (part[i] == '\n') {
-                    whole.add(line.append(part, begin, i - begin).toString());
+                if (buffer[i] == '\n') {
+                    complete.add(line.append(buffer, begin, i - begin).toString());
                     line.setLength(0);
                     begin = i + 1;
                 }
             }
-            line.append(part, begin, length - begin);
-            since = System.nanoTime();
-            whole.removeIf(String::isBlank);
-            return whole;
+            line.append(buffer, begin, length - begin);
+            lastOutputNanos = System.nanoTime();
+            complete.removeIf(String::isBlank);
+            return complete;
         }
 
         /**
          * Returns the buffered text if it is a complete message that has lacked its newline for at least {@code nanos}.
          */
-        synchronized Optional<String> unfinished(long nanos) {
-            if (line.length() == 0 || System.nanoTime() - since < nanos) {
+        synchronized Optional<String> unterminatedMessage(long nanos) {
+            if (line.length() == 0 || System.nanoTime() - lastOutputNanos < nanos) {
                 return Optional.empty();
             }
             try {
-                return Optional.ofNullable(Envelope.read(line.toString()).body())
+                return Optional.ofNullable(Envelope.parse(line.toString()).body())
                         .map(body -> line.toString());
             } catch (IOException half) {
                 return Optional.empty();
@@ -211,17 +213,17 @@ public final class NodeStreams implements MessageBus.Recipient {
         }
     }
 
-    private void ended() {
+    private void awaitExit() {
         try {
             int status = process.waitFor();
             log.awaitEnd();
-            if (!KILLED.contains(status) && bus.begun() && !bus.closed()) {
-                bus.mistakes()
+            if (!KILLED_EXIT_CODES.contains(status) && bus.historyStarted() && !bus.closed()) {
+                bus.violations()
                         .add(
                                 name,
                                 "ended",
-                                Weight.GRAVE,
-                                name + " exited with status " + status + lastWords()
+                                Severity.ERROR,
+                                name + " exited with status " + status + failureSuffix()
                                         + "; a node must run until it is killed");
             }
         } catch (InterruptedException e) {
@@ -230,10 +232,10 @@ public final class NodeStreams implements MessageBus.Recipient {
     }
 
     /** Returns the likely cause of a failure, taken from the node's output, as a message suffix. May be empty. */
-    String lastWords() {
-        return lines.unfinished(UNFINISHED)
+    String failureSuffix() {
+        return lines.unterminatedMessage(NEWLINE_TIMEOUT_NANOS)
                 .map(message -> "; it wrote a message without a trailing newline")
-                .or(() -> CrashReason.in(log.lines()).map(reason -> ": " + Mistakes.quoted(reason)))
+                .or(() -> CrashReason.find(log.lines()).map(reason -> ": " + ProtocolViolations.excerpt(reason)))
                 .orElse("");
     }
 
@@ -246,18 +248,18 @@ public final class NodeStreams implements MessageBus.Recipient {
         }
 
         @Override
-        public void take(Envelope message) throws IOException {
+        public void handle(Envelope message) throws IOException {
             if (!process.isAlive()) {
                 bus.undelivered(message);
                 throw new IOException("the node has exited");
             }
-            if (bus.arrives(message)) {
+            if (bus.tryDeliver(message)) {
                 stream.write((message.line() + "\n").getBytes(StandardCharsets.UTF_8));
             }
         }
 
         @Override
-        public void idle() throws IOException {
+        public void onIdle() throws IOException {
             stream.flush();
         }
     }

@@ -21,10 +21,10 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
 
     private final String name;
     private final MessageBus bus;
-    private final AtomicLong numbers = new AtomicLong();
-    private final Map<Long, CompletableFuture<Reply>> open = new ConcurrentHashMap<>();
+    private final AtomicLong messageIds = new AtomicLong();
+    private final Map<Long, CompletableFuture<Reply>> pending = new ConcurrentHashMap<>();
 
-    private volatile boolean cutOff;
+    private volatile boolean blocked;
 
     Requester(String name, MessageBus bus) {
         this.name = name;
@@ -32,15 +32,15 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
     }
 
     /** Records that an injected fault dropped a request or its response. */
-    void cutOff() {
-        cutOff = true;
+    void blocked() {
+        blocked = true;
     }
 
     /** Returns whether a fault dropped a message since the last request was sent, and clears the flag. */
-    boolean takeCutOff() {
-        boolean was = cutOff;
-        cutOff = false;
-        return was;
+    boolean getAndClearBlocked() {
+        boolean wasBlocked = blocked;
+        blocked = false;
+        return wasBlocked;
     }
 
     /** A response and the node that sent it. */
@@ -51,47 +51,47 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
     }
 
     /** Sends a request without waiting for the response. */
-    void tell(String node, String type, Map<String, ?> fields) {
-        bus.send(name, node, body(numbers.incrementAndGet(), type, fields));
+    void send(String node, String type, Map<String, ?> fields) {
+        bus.send(name, node, body(messageIds.incrementAndGet(), type, fields));
     }
 
-    private static String body(long number, String type, Map<String, ?> fields) {
-        ObjectNode body = JSON.createObjectNode().put("type", type).put("msg_id", number);
+    private static String body(long messageId, String type, Map<String, ?> fields) {
+        ObjectNode body = JSON.createObjectNode().put("type", type).put("msg_id", messageId);
         fields.forEach((key, value) -> body.set(key, JSON.valueToTree(value)));
         return body.toString();
     }
 
     /** Sends a request and returns the response, or empty on timeout or interruption. */
-    Optional<Reply> ask(String node, String type, Map<String, ?> fields, Duration patience) {
-        cutOff = false;
-        long number = numbers.incrementAndGet();
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
-        open.put(number, answer);
+    Optional<Reply> call(String node, String type, Map<String, ?> fields, Duration timeout) {
+        blocked = false;
+        long messageId = messageIds.incrementAndGet();
+        CompletableFuture<Reply> response = new CompletableFuture<>();
+        pending.put(messageId, response);
         try {
-            bus.send(name, node, body(number, type, fields));
-            return Optional.of(answer.get(patience.toNanos(), TimeUnit.NANOSECONDS));
+            bus.send(name, node, body(messageId, type, fields));
+            return Optional.of(response.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException | ExecutionException silent) {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         } finally {
-            open.remove(number);
+            pending.remove(messageId);
         }
     }
 
     @Override
     public void receive(Envelope message, long due) {
-        long early = due - System.nanoTime();
-        if (early > 0) {
-            CompletableFuture.delayedExecutor(early, TimeUnit.NANOSECONDS).execute(() -> take(message));
+        long delayNanos = due - System.nanoTime();
+        if (delayNanos > 0) {
+            CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(() -> handle(message));
         } else {
-            take(message);
+            handle(message);
         }
     }
 
-    private void take(Envelope message) {
-        if (!bus.arrives(message)) {
+    private void handle(Envelope message) {
+        if (!bus.tryDeliver(message)) {
             return;
         }
         try {
@@ -99,22 +99,23 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
             if (!body.path("in_reply_to").isIntegralNumber()) {
                 String type = body.path("type").asText();
                 // Programs that gossip to every known address also reach clients; that is only a warning.
-                boolean answer = type.endsWith("_ok") || type.equals("error");
-                bus.mistakes()
+                boolean response = type.endsWith("_ok") || type.equals("error");
+                bus.violations()
                         .add(
                                 message.origin(),
                                 "no in_reply_to",
-                                answer ? Mistakes.Weight.GRAVE : Mistakes.Weight.HARMLESS,
-                                message.origin() + (answer ? " responded to" : " sent a message to")
+                                response ? ProtocolViolations.Severity.ERROR : ProtocolViolations.Severity.WARNING,
+                                message.origin() + (response ? " responded to" : " sent a message to")
                                         + " a client without \"in_reply_to\": "
-                                        + Mistakes.quoted(message.body())
+                                        + ProtocolViolations.excerpt(message.body())
                                         + "; it must be the \"msg_id\" of the request");
                 return;
             }
             // Ignore late and duplicate responses.
-            CompletableFuture<Reply> waiting = open.get(body.path("in_reply_to").longValue());
-            if (waiting != null) {
-                waiting.complete(new Reply(message.origin(), body));
+            CompletableFuture<Reply> future =
+                    pending.get(body.path("in_reply_to").longValue());
+            if (future != null) {
+                future.complete(new Reply(message.origin(), body));
             }
         } catch (JsonProcessingException impossible) {
             throw new IllegalStateException(
@@ -124,6 +125,6 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
 
     @Override
     public void close() {
-        bus.leave(name, this);
+        bus.unregister(name, this);
     }
 }

@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrafficLog implements AutoCloseable {
     /** Size limit of the file, so that it cannot fill the disk. */
-    private static final long MOST_BYTES = 100_000_000;
+    private static final long MAX_FILE_BYTES = 100_000_000;
 
     /** Maximum number of messages buffered before the history starts. Further messages are counted but not logged. */
-    private static final int MOST_EARLY = 50_000;
+    private static final int MAX_BUFFERED_MESSAGES = 50_000;
 
-    private final LongAdder betweenNodes = new LongAdder();
+    private final LongAdder interNodeMessages = new LongAdder();
     private final Map<String, LongAdder> sentBy = new ConcurrentHashMap<>();
     private final LongAdder lost = new LongAdder();
-    private final List<Entry> early = new ArrayList<>();
+    private final List<Entry> buffered = new ArrayList<>();
     private @Nullable BufferedWriter file;
-    private volatile @Nullable Long zero;
+    private volatile @Nullable Long originNanos;
     private long bytes;
 
     /** Opens the log file. Until then, messages are only counted. */
@@ -38,8 +38,8 @@ final class TrafficLog implements AutoCloseable {
     }
 
     /** Returns the number of messages sent between nodes, or between nodes and services. */
-    long betweenNodes() {
-        return betweenNodes.sum();
+    long interNodeMessages() {
+        return interNodeMessages.sum();
     }
 
     /** Returns the number of messages that were not delivered. */
@@ -48,7 +48,7 @@ final class TrafficLog implements AutoCloseable {
     }
 
     void sentBetweenNodes(String origin) {
-        betweenNodes.increment();
+        interNodeMessages.increment();
         sentBy.computeIfAbsent(origin, node -> new LongAdder()).increment();
     }
 
@@ -60,9 +60,9 @@ final class TrafficLog implements AutoCloseable {
 
     /** Aligns timestamps with the history, whose clock currently reads {@code nanos}, and writes buffered messages. */
     synchronized void begin(long nanos) {
-        zero = System.nanoTime() - nanos;
-        early.forEach(this::write);
-        early.clear();
+        originNanos = System.nanoTime() - nanos;
+        buffered.forEach(this::write);
+        buffered.clear();
     }
 
     void arrived(Envelope message) {
@@ -72,28 +72,28 @@ final class TrafficLog implements AutoCloseable {
     /**
      * Logs a lost message with its reason: {@code cut} (network fault), {@code down} or {@code nobody} (no recipient).
      */
-    void lost(Envelope message, String why) {
+    void lost(Envelope message, String reason) {
         lost.increment();
-        write(new Entry(message, 0, why));
+        write(new Entry(message, 0, reason));
     }
 
     /** A message with its arrival time, or the reason why it was lost. */
     private record Entry(Envelope message, long arrived, String lost) {
-        String line(long zero) {
-            return "{\"id\":" + message.id() + ",\"sent\":" + (message.sent() - zero)
-                    + (lost.isEmpty() ? ",\"arrived\":" + (arrived - zero) : ",\"lost\":\"" + lost + "\"")
+        String line(long originNanos) {
+            return "{\"id\":" + message.id() + ",\"sent\":" + (message.sent() - originNanos)
+                    + (lost.isEmpty() ? ",\"arrived\":" + (arrived - originNanos) : ",\"lost\":\"" + lost + "\"")
                     + ",\"from\":\"" + message.origin() + "\",\"src\":" + Envelope.quoted(message.src()) + ",\"dest\":"
                     + Envelope.quoted(message.dest()) + ",\"body\":" + message.body() + "}\n";
         }
     }
 
     private void write(Entry entry) {
-        Long begun = zero;
-        if (begun == null) {
-            keep(entry);
+        Long origin = originNanos;
+        if (origin == null) {
+            buffer(entry);
             return;
         }
-        String line = entry.line(begun); // format outside the lock, which every bus thread contends for
+        String line = entry.line(origin); // format outside the lock, which every bus thread contends for
         synchronized (this) {
             if (file == null) {
                 return;
@@ -101,7 +101,7 @@ final class TrafficLog implements AutoCloseable {
             try {
                 file.write(line);
                 bytes += line.length();
-                if (bytes > MOST_BYTES) {
+                if (bytes > MAX_FILE_BYTES) {
                     close();
                 }
             } catch (IOException full) {
@@ -111,17 +111,17 @@ final class TrafficLog implements AutoCloseable {
         }
     }
 
-    private synchronized void keep(Entry entry) {
-        if (zero != null) {
+    private synchronized void buffer(Entry entry) {
+        if (originNanos != null) {
             write(entry);
-        } else if (file != null && early.size() < MOST_EARLY) {
-            early.add(entry);
+        } else if (file != null && buffered.size() < MAX_BUFFERED_MESSAGES) {
+            buffered.add(entry);
         }
     }
 
     @Override
     public synchronized void close() {
-        if (zero == null) {
+        if (originNanos == null) {
             begin(0); // the cluster never became ready; the buffered messages may show why
         }
         try {

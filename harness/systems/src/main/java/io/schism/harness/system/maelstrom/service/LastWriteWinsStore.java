@@ -22,44 +22,44 @@ final class LastWriteWinsStore implements Services.Service {
     }
 
     @Override
-    public Optional<ObjectNode> answer(String client, ObjectNode body) {
-        int learner = random.nextInt(replicas.size());
-        replicas.get(learner).learn(replicas.get(1 - learner));
+    public Optional<ObjectNode> respond(String client, ObjectNode body) {
+        int mergeTarget = random.nextInt(replicas.size());
+        replicas.get(mergeTarget).mergeFrom(replicas.get(1 - mergeTarget));
         // Unlike the other stores, lww-kv ignores create_if_not_exists.
         return KeyRequest.of(body.without("create_if_not_exists"))
                 .map(request -> replicas.get(random.nextInt(replicas.size())).answer(request));
     }
 
     /** A value and the Lamport timestamp of its write. The replica number breaks ties. */
-    private record Written(JsonNode value, long time, int replica) {
-        boolean later(Written other) {
+    private record TimestampedValue(JsonNode value, long time, int replica) {
+        boolean isNewerThan(TimestampedValue other) {
             return time != other.time ? time > other.time : replica > other.replica;
         }
     }
 
     private static final class Replica {
         private final int number;
-        private final Map<JsonNode, Written> values = new HashMap<>();
+        private final Map<JsonNode, TimestampedValue> values = new HashMap<>();
         private long time;
 
         Replica(int number) {
             this.number = number;
         }
 
-        void learn(Replica other) {
+        void mergeFrom(Replica other) {
             time = Math.max(time, other.time);
-            other.values.forEach(
-                    (key, written) -> values.merge(key, written, (own, theirs) -> theirs.later(own) ? theirs : own));
+            other.values.forEach((key, written) ->
+                    values.merge(key, written, (own, theirs) -> theirs.isNewerThan(own) ? theirs : own));
         }
 
         ObjectNode answer(KeyRequest request) {
-            Written before = values.get(request.key());
-            KeyRequest.Effect effect = request.on(before == null ? null : before.value());
+            TimestampedValue current = values.get(request.key());
+            KeyRequest.Effect effect = request.applyTo(current == null ? null : current.value());
             if (effect.written() != null) {
                 time++;
-                values.put(request.key(), new Written(effect.written(), time, number));
+                values.put(request.key(), new TimestampedValue(effect.written(), time, number));
             }
-            return effect.answer();
+            return effect.response();
         }
     }
 }

@@ -11,13 +11,13 @@ final class LinearizableStore implements Services.Service {
     private final Map<JsonNode, JsonNode> values = new HashMap<>();
 
     @Override
-    public Optional<ObjectNode> answer(String client, ObjectNode body) {
+    public Optional<ObjectNode> respond(String client, ObjectNode body) {
         return KeyRequest.of(body).map(request -> {
-            KeyRequest.Effect effect = request.on(values.get(request.key()));
+            KeyRequest.Effect effect = request.applyTo(values.get(request.key()));
             if (effect.written() != null) {
                 values.put(request.key(), effect.written());
             }
-            return effect.answer();
+            return effect.response();
         });
     }
 }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * forever. Writing a new value catches the client up; a compare-and-set from a value to itself does not.
  */
 final class SequentialStore implements Services.Service {
-    private static final int STATES = 32;
+    private static final int RETAINED_STATES = 32;
 
     private final Map<JsonNode, NavigableMap<Long, JsonNode>> values = new HashMap<>();
     /** Index of the latest state that each client has observed. */
-    private final Map<String, Long> seen = new HashMap<>();
+    private final Map<String, Long> lastObserved = new HashMap<>();
 
     private final SplittableRandom random;
     private long newest;
@@ -30,28 +30,28 @@ final class SequentialStore implements Services.Service {
     }
 
     @Override
-    public Optional<ObjectNode> answer(String client, ObjectNode body) {
+    public Optional<ObjectNode> respond(String client, ObjectNode body) {
         return KeyRequest.of(body).map(request -> answer(client, request));
     }
 
     private ObjectNode answer(String client, KeyRequest request) {
-        long oldest = Math.max(seen.getOrDefault(client, 0L), newest - STATES + 1);
+        long oldest = Math.max(lastObserved.getOrDefault(client, 0L), newest - RETAINED_STATES + 1);
         long state = random.nextLong(Math.max(0, oldest), newest + 1);
-        JsonNode old = value(request.key(), state);
-        KeyRequest.Effect effect = request.on(old);
-        if (effect.written() == null || effect.written().equals(old)) {
-            seen.put(client, state);
-            return effect.answer();
+        JsonNode staleValue = value(request.key(), state);
+        KeyRequest.Effect effect = request.applyTo(staleValue);
+        if (effect.written() == null || effect.written().equals(staleValue)) {
+            lastObserved.put(client, state);
+            return effect.response();
         }
-        KeyRequest.Effect now = request.on(value(request.key(), newest));
-        if (now.written() != null) {
+        KeyRequest.Effect currentEffect = request.applyTo(value(request.key(), newest));
+        if (currentEffect.written() != null) {
             newest++;
             NavigableMap<Long, JsonNode> versions = values.computeIfAbsent(request.key(), key -> new TreeMap<>());
-            versions.put(newest, now.written());
-            forget(versions);
+            versions.put(newest, currentEffect.written());
+            prune(versions);
         }
-        seen.put(client, newest);
-        return now.answer();
+        lastObserved.put(client, newest);
+        return currentEffect.response();
     }
 
     private @Nullable JsonNode value(JsonNode key, long state) {
@@ -61,10 +61,10 @@ final class SequentialStore implements Services.Service {
     }
 
     /** Discards versions that are no longer visible in any state that can still be served. */
-    private void forget(NavigableMap<Long, JsonNode> versions) {
-        Long needed = versions.floorKey(newest - STATES);
-        if (needed != null) {
-            versions.headMap(needed).clear();
+    private void prune(NavigableMap<Long, JsonNode> versions) {
+        Long oldestVisible = versions.floorKey(newest - RETAINED_STATES);
+        if (oldestVisible != null) {
+            versions.headMap(oldestVisible).clear();
         }
     }
 }

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.harness.system.maelstrom.bus.Envelope;
 import io.schism.harness.system.maelstrom.bus.Mailbox;
 import io.schism.harness.system.maelstrom.bus.MessageBus;
-import io.schism.harness.system.maelstrom.bus.Mistakes;
-import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations;
+import io.schism.harness.system.maelstrom.bus.ProtocolViolations.Severity;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -27,11 +27,11 @@ public final class Services {
     @FunctionalInterface
     interface Service {
         /** Returns the response body without {@code in_reply_to}, or empty if the request type is not supported. */
-        Optional<ObjectNode> answer(String client, ObjectNode request);
+        Optional<ObjectNode> respond(String client, ObjectNode request);
     }
 
     /** Starts {@code lin-kv}, {@code seq-kv}, {@code lww-kv} and {@code lin-tso} and registers them on the bus. */
-    public static void join(MessageBus bus) {
+    public static void register(MessageBus bus) {
         Map<String, Service> services = Map.of(
                 "lin-kv", new LinearizableStore(),
                 "seq-kv", new SequentialStore(new SplittableRandom()),
@@ -39,12 +39,12 @@ public final class Services {
                 "lin-tso", new TimestampOracle());
         services.forEach((name, service) -> {
             Mailbox mailbox = new Mailbox(name, message -> serve(bus, name, service, message));
-            bus.join(name, mailbox::put);
+            bus.register(name, mailbox::put);
         });
     }
 
     private static void serve(MessageBus bus, String name, Service service, Envelope message) {
-        if (!bus.arrives(message)) {
+        if (!bus.tryDeliver(message)) {
             return;
         }
         ObjectNode request;
@@ -54,15 +54,15 @@ public final class Services {
             throw new IllegalStateException(
                     "cannot parse a body that was already validated: " + message.body(), impossible);
         }
-        Optional<ObjectNode> answer = service.answer(message.src(), request);
-        if (answer.isEmpty()) {
-            bus.mistakes()
+        Optional<ObjectNode> respond = service.respond(message.src(), request);
+        if (respond.isEmpty()) {
+            bus.violations()
                     .add(
                             message.origin(),
                             "request to " + name,
-                            Weight.HARMLESS,
+                            Severity.WARNING,
                             message.origin() + " sent an unsupported request to " + name + ": "
-                                    + Mistakes.quoted(message.body()) + "; "
+                                    + ProtocolViolations.excerpt(message.body()) + "; "
                                     + (name.equals("lin-tso")
                                             ? "the only supported type is ts"
                                             : "supported types are read (key), write (key, value) and cas (key, from, to)"));
@@ -70,7 +70,7 @@ public final class Services {
                 return; // the sender does not expect a response
             }
         }
-        ObjectNode reply = answer.orElseGet(() -> error(10, "not supported"));
+        ObjectNode reply = respond.orElseGet(() -> error(10, "not supported"));
         if (request.has("msg_id")) {
             reply.set("in_reply_to", request.get("msg_id"));
         }
@@ -90,7 +90,7 @@ public final class Services {
         private long next;
 
         @Override
-        public Optional<ObjectNode> answer(String client, ObjectNode request) {
+        public Optional<ObjectNode> respond(String client, ObjectNode request) {
             return request.path("type").asText().equals("ts")
                     ? Optional.of(of("ts_ok").put("ts", next++))
                     : Optional.empty();

@@ -5,8 +5,8 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.echo.Echo;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.harness.system.maelstrom.bus.AnswerForm;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
+import io.schism.harness.system.maelstrom.bus.ResponseSchema;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /** The {@code echo} workload: nodes must return the payload of each request. */
-final class EchoWorkload implements NodeWorkload {
-    private static final AnswerForm ANSWER = AnswerForm.of("echo_ok", "echo", AnswerForm.Kind.ANY);
+final class EchoWorkload implements MaelstromWorkload {
+    private static final ResponseSchema RESPONSE_SCHEMA =
+            ResponseSchema.of("echo_ok", "echo", ResponseSchema.FieldType.ANY);
 
     @Override
     public String name() {
@@ -46,17 +47,17 @@ final class EchoWorkload implements NodeWorkload {
     /** Sends one last request to every node, to check that it still responds. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.everywhere(List.of(Task.of("echo", "Please echo once more")), options.nodes());
+        return FinalReads.onEveryNode(List.of(Task.of("echo", "Please echo once more")), options.nodes());
     }
 
     @Override
-    public Outcome exchange(NodeClient node, Operation invocation) {
-        return node.ask("echo", Map.of("echo", Objects.requireNonNull(invocation.value(), "text")), ANSWER)
-                .outcome(true, answer -> Outcome.ok(answer.value("echo")));
+    public Outcome execute(NodeClient node, Operation invocation) {
+        return node.call("echo", Map.of("echo", Objects.requireNonNull(invocation.value(), "text")), RESPONSE_SCHEMA)
+                .outcome(true, response -> Outcome.ok(response.value("echo")));
     }
 
     @Override
-    public boolean reads(Operation invocation) {
+    public boolean isReadOnly(Operation invocation) {
         return true;
     }
 

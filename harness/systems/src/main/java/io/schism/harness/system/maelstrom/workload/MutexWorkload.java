@@ -5,8 +5,8 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.lock.MutualExclusion;
-import io.schism.harness.system.maelstrom.bus.AnswerForm;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
+import io.schism.harness.system.maelstrom.bus.ResponseSchema;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Map;
 
 /** The {@code lock} workload: clients compete for a single lock. This workload is not part of Maelstrom. */
-final class MutexWorkload implements NodeWorkload {
+final class MutexWorkload implements MaelstromWorkload {
     private static final String ACQUIRE = "acquire";
     private static final String RELEASE = "release";
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(50);
-    private static final Duration LAST_TURN = Duration.ofSeconds(10);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+    private static final Duration FINAL_PHASE_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
     public String name() {
@@ -45,31 +45,31 @@ final class MutexWorkload implements NodeWorkload {
 
     @Override
     public Generator generator(WorkloadOptions options) {
-        return Generators.eachProcess(Generators.cycle(Integer.MAX_VALUE, turn()));
+        return Generators.eachProcess(Generators.cycle(Integer.MAX_VALUE, acquireAndRelease()));
     }
 
-    private static Generator turn() {
+    private static Generator acquireAndRelease() {
         return Generators.sequence(
-                Generators.untilOk(Generators.delay(BETWEEN_ATTEMPTS, Generators.always(Task.of(ACQUIRE, null)))),
+                Generators.untilOk(Generators.delay(RETRY_INTERVAL, Generators.always(Task.of(ACQUIRE, null)))),
                 Generators.once(Task.of(RELEASE, null)));
     }
 
     /** Lets every client acquire and release the lock one last time. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.timeLimit(LAST_TURN, Generators.eachThread(turn()));
+        return Generators.timeLimit(FINAL_PHASE_TIMEOUT, Generators.eachThread(acquireAndRelease()));
     }
 
     @Override
     public Client client(Session session) {
-        return new Holder(session.need(NodeClient.class));
+        return new LockClient(session.require(NodeClient.class));
     }
 
     @Override
-    public Outcome exchange(NodeClient node, Operation invocation) {
+    public Outcome execute(NodeClient node, Operation invocation) {
         String type = invocation.f();
-        return node.ask(type, Map.of("client", node.name()), AnswerForm.of(type + "_ok"))
-                .outcome(false, answer -> Outcome.ok(null));
+        return node.call(type, Map.of("client", node.name()), ResponseSchema.of(type + "_ok"))
+                .outcome(false, response -> Outcome.ok(null));
     }
 
     @Override
@@ -78,16 +78,16 @@ final class MutexWorkload implements NodeWorkload {
     }
 
     /** A client that always releases on close, because after a lost response it may hold the lock without knowing. */
-    private final class Holder implements Client {
+    private final class LockClient implements Client {
         private final NodeClient node;
 
-        Holder(NodeClient node) {
+        LockClient(NodeClient node) {
             this.node = node;
         }
 
         @Override
         public Outcome invoke(Operation invocation) {
-            return exchange(node, invocation);
+            return execute(node, invocation);
         }
 
         @Override
@@ -97,7 +97,7 @@ final class MutexWorkload implements NodeWorkload {
 
         @Override
         public void close() {
-            node.tell(RELEASE, Map.of("client", node.name()));
+            node.send(RELEASE, Map.of("client", node.name()));
         }
     }
 }

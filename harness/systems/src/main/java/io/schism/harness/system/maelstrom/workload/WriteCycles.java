@@ -1,10 +1,10 @@
 package io.schism.harness.system.maelstrom.workload;
 
-import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -39,91 +39,94 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Map<Object, Integer> last = lastWriters(history);
+        Map<Object, Integer> lastWriterByKey = lastWriters(history);
         // Write-write edges: from each last writer to the last writers that overwrote it.
-        Map<Integer, Set<Integer>> later = new HashMap<>();
-        for (int writer : last.values()) {
-            later.put(
+        Map<Integer, Set<Integer>> overwrittenBy = new HashMap<>();
+        for (int writer : lastWriterByKey.values()) {
+            overwrittenBy.put(
                     writer,
                     writes(history.get(writer))
-                            .map(write -> last.get(write.get(1)))
+                            .map(write -> lastWriterByKey.get(write.get(1)))
                             .filter(Objects::nonNull)
                             .filter(other -> other != writer)
                             .collect(Collectors.toSet()));
         }
         // Repeatedly remove transactions without outgoing edges. Each remaining one is on a cycle or leads to one.
-        while (later.values().removeIf(Set::isEmpty)) {
-            later.values().forEach(others -> others.retainAll(later.keySet()));
+        while (overwrittenBy.values().removeIf(Set::isEmpty)) {
+            overwrittenBy.values().forEach(others -> others.retainAll(overwrittenBy.keySet()));
         }
-        if (later.isEmpty()) {
+        if (overwrittenBy.isEmpty()) {
             return CheckResult.valid(
-                    name(), "no write cycles among the final writes to " + Amounts.count(last.size(), "register"));
+                    name(),
+                    "no write cycles among the final writes to " + Formats.count(lastWriterByKey.size(), "register"));
         }
-        List<Integer> cycle = cycle(later);
-        String words = "G0 (write cycle): " + cycle.size() + " transactions overwrote each other: "
+        List<Integer> cycle = cycle(overwrittenBy);
+        String message = "G0 (write cycle): " + cycle.size() + " transactions overwrote each other: "
                 + cycle.stream()
-                        .map(position -> history.get(position).describeProcess() + " wrote "
-                                + writes(history.get(position))
+                        .map(index -> history.get(index).describeProcess() + " wrote "
+                                + writes(history.get(index))
                                         .map(write -> write.get(1) + " = " + write.get(2))
                                         .collect(Collectors.joining(", ")))
                         .collect(Collectors.joining("; "));
-        List<Operation> shown = cycle.stream()
-                .flatMap(position -> Stream.of(history.get(history.pairOf(position)), history.get(position)))
+        List<Operation> operations = cycle.stream()
+                .flatMap(index -> Stream.of(history.get(history.pairOf(index)), history.get(index)))
                 .toList();
         return CheckResult.invalid(
                 name(),
-                words,
-                Map.of("registers", last.size()),
-                List.of(new Evidence("G0", words, words, shown, Map.of(), null)));
+                message,
+                Map.of("registers", lastWriterByKey.size()),
+                List.of(new Evidence("G0", message, message, operations, Map.of(), null)));
     }
 
-    private static List<Integer> cycle(Map<Integer, Set<Integer>> later) {
+    private static List<Integer> cycle(Map<Integer, Set<Integer>> overwrittenBy) {
         Set<Integer> path = new LinkedHashSet<>();
-        int at = later.keySet().iterator().next();
-        while (path.add(at)) {
-            at = later.getOrDefault(at, Set.of()).iterator().next();
+        int current = overwrittenBy.keySet().iterator().next();
+        while (path.add(current)) {
+            current = overwrittenBy.getOrDefault(current, Set.of()).iterator().next();
         }
-        List<Integer> walked = new ArrayList<>(path);
-        return walked.subList(walked.indexOf(at), walked.size());
+        List<Integer> visited = new ArrayList<>(path);
+        return visited.subList(visited.indexOf(current), visited.size());
     }
 
     /**
      * Returns, by register, the history index of the transaction that wrote the final value on which all nodes agree.
      */
     private Map<Object, Integer> lastWriters(History history) {
-        int quiet = 0;
+        int afterLastWrite = 0;
         Map<List<Object>, Integer> writers = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             List<List<?>> writes = writes(operation).toList();
-            quiet = writes.isEmpty() ? quiet : i + 1;
+            afterLastWrite = writes.isEmpty() ? afterLastWrite : i + 1;
             if (operation.type() == Operation.Type.OK) {
                 for (List<?> write : writes) {
                     writers.put(List.of(write.get(1), write.get(2)), i);
                 }
             }
         }
-        Map<Object, Set<@Nullable Object>> finals = new HashMap<>();
+        Map<Object, Set<@Nullable Object>> finalValues = new HashMap<>();
         Map<Object, Set<String>> readers = new HashMap<>();
-        for (int i = quiet; i < history.size(); i++) {
-            if (history.get(i).type() == Operation.Type.OK && history.pairOf(i) >= quiet) {
+        for (int i = afterLastWrite; i < history.size(); i++) {
+            if (history.get(i).type() == Operation.Type.OK && history.pairOf(i) >= afterLastWrite) {
                 String reader = node.apply(history.get(i).process());
                 steps(history.get(i), "r").forEach(read -> {
-                    finals.computeIfAbsent(read.get(1), key -> new HashSet<>()).add(read.get(2));
+                    finalValues
+                            .computeIfAbsent(read.get(1), key -> new HashSet<>())
+                            .add(read.get(2));
                     readers.computeIfAbsent(read.get(1), key -> new HashSet<>()).add(reader);
                 });
             }
         }
-        finals.keySet().removeIf(key -> readers.getOrDefault(key, Set.of()).size() < nodes);
-        Map<Object, Integer> last = new HashMap<>();
-        finals.forEach((key, values) -> {
+        finalValues.keySet().removeIf(key -> readers.getOrDefault(key, Set.of()).size() < nodes);
+        Map<Object, Integer> lastWriterByKey = new HashMap<>();
+        finalValues.forEach((key, values) -> {
             Object value = values.iterator().next();
             Integer writer = values.size() > 1 || value == null ? null : writers.get(List.of(key, value));
             if (writer != null) {
-                last.put(key, writer);
+                lastWriterByKey.put(key, writer);
             }
         });
-        return last;
+        return lastWriterByKey;
     }
 
     private static Stream<List<?>> writes(Operation operation) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
-import io.schism.nemesis.target.NetworkControl.Imposed;
+import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,37 +15,38 @@ class BusLinksTest {
     private static final Node ONE = new Node("n1");
     private static final Node TWO = new Node("n2");
 
-    private final List<String> told = new ArrayList<>();
-    private final BusLinks links = new BusLinks(told::add);
+    private final List<String> warnings = new ArrayList<>();
+    private final BusLinks links = new BusLinks(warnings::add);
 
     @Test
-    void cutsOneDirectionAloneAndCountsWhatItHit() {
-        try (Imposed cut = links.impose(new LinkImpairment.Drop(), List.of(new Link(ONE, TWO)))) {
+    void dropsOnlyOneDirectionAndCountsAffectedMessages() {
+        try (ActiveLinkImpairment cut = links.impair(new LinkImpairment.Drop(), List.of(new Link(ONE, TWO)))) {
             assertThat(links.delivery(ONE, TWO).copies()).isZero();
             assertThat(links.delivery(TWO, ONE).copies()).isEqualTo(1);
             assertThat(cut.affected()).isEqualTo(1);
         }
         assertThat(links.delivery(ONE, TWO).copies()).isEqualTo(1);
-        assertThat(told).isEmpty();
+        assertThat(warnings).isEmpty();
     }
 
     @Test
-    void saysWhenACutMetNoMessage() {
-        Imposed cut = links.impose(new LinkImpairment.Drop(), List.of(new Link(ONE, TWO)));
+    void warnsWhenPartitionSawNoMessages() {
+        ActiveLinkImpairment cut = links.impair(new LinkImpairment.Drop(), List.of(new Link(ONE, TWO)));
 
         assertThat(cut.affected()).isZero();
-        assertThat(cut.idle()).hasValueSatisfying(why -> assertThat(why).contains("no message between these nodes"));
+        assertThat(cut.idleReason())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("no message between these nodes"));
         cut.close();
-        assertThat(told).singleElement().asString().contains("tested nothing");
+        assertThat(warnings).singleElement().asString().contains("tested nothing");
     }
 
     @Test
-    void addsUpWhatSeveralImpairmentsDo() {
-        LinkImpairment late = new LinkImpairment.Delay(Duration.ofMillis(5), Duration.ZERO, 0);
+    void combinesOverlappingImpairments() {
+        LinkImpairment delay = new LinkImpairment.Delay(Duration.ofMillis(5), Duration.ZERO, 0);
         List<Link> link = List.of(new Link(ONE, TWO));
-        links.impose(late, link);
-        links.impose(late, link);
-        links.impose(new LinkImpairment.Duplicate(1), link);
+        links.impair(delay, link);
+        links.impair(delay, link);
+        links.impair(new LinkImpairment.Duplicate(1), link);
 
         assertThat(links.delivery(ONE, TWO)).isEqualTo(new BusLinks.Delivery(2, 10_000_000));
     }

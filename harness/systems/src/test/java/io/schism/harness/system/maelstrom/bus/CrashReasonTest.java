@@ -44,7 +44,7 @@ class CrashReasonTest {
                 "a missing interpreter; env: 'python9': No such file or directory; env: 'python9': No such file or"
                         + " directory"
             })
-    void findsTheLineThatSaysIt(String runtime, String log, String reason) {
-        assertThat(CrashReason.in(log.replace('|', '\n').lines().toList())).contains(reason);
+    void extractsErrorLine(String runtime, String log, String reason) {
+        assertThat(CrashReason.find(log.replace('|', '\n').lines().toList())).contains(reason);
     }
 }

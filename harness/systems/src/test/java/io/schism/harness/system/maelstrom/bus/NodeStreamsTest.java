@@ -10,23 +10,23 @@ import org.junit.jupiter.api.Test;
 
 class NodeStreamsTest {
     @Test
-    void leavesOutTheHalfLineOfANodeThatWasKilled() throws IOException {
-        String longer = "x".repeat(20_000);
+    void ignoresPartialLastLine() throws IOException {
+        String longLine = "x".repeat(20_000);
         List<String> lines = new ArrayList<>();
 
-        new NodeStreams.Lines().read(new StringReader("{\"a\":1}\n\n" + longer + "\n{\"src"), lines::add);
+        new NodeStreams.LineSplitter().read(new StringReader("{\"a\":1}\n\n" + longLine + "\n{\"src"), lines::add);
 
-        assertThat(lines).containsExactly("{\"a\":1}", longer);
+        assertThat(lines).containsExactly("{\"a\":1}", longLine);
     }
 
     @Test
-    void findsAWholeMessageWithoutItsNewline() throws IOException {
-        NodeStreams.Lines lines = new NodeStreams.Lines();
+    void detectsCompleteMessageWithoutNewline() throws IOException {
+        NodeStreams.LineSplitter lines = new NodeStreams.LineSplitter();
 
         lines.read(new StringReader("{\"src\":\"n0\""), line -> {});
-        assertThat(lines.unfinished(0)).isEmpty();
+        assertThat(lines.unterminatedMessage(0)).isEmpty();
 
         lines.read(new StringReader(",\"dest\":\"c0\",\"body\":{}}"), line -> {});
-        assertThat(lines.unfinished(0)).contains("{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{}}");
+        assertThat(lines.unterminatedMessage(0)).contains("{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{}}");
     }
 }

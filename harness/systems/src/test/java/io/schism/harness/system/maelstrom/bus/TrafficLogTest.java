@@ -20,7 +20,7 @@ class TrafficLogTest {
 
     /** Reads the log back as the report does, to verify that timestamps use the history's clock. */
     @Test
-    void countsTimeFromTheBeginningOfTheHistory() throws IOException {
+    void logsTimestampsRelativeToHistoryStart() throws IOException {
         Files.writeString(run.resolve("history.jsonl"), "");
         try (TrafficLog log = new TrafficLog()) {
             log.open(run.resolve("messages.jsonl"));

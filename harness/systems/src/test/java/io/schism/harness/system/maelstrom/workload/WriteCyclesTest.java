@@ -18,26 +18,26 @@ class WriteCyclesTest {
     private final List<Operation> operations = new ArrayList<>();
 
     @Test
-    void findsTransactionsThatOverwroteEachOther() {
-        assertThat(ending(1L, 2L).verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(ending(1L, 2L).reason())
+    void reportsG0WhenTransactionsOverwriteEachOther() {
+        assertThat(checkWithFinalValues(1L, 2L).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(checkWithFinalValues(1L, 2L).reason())
                 .contains("G0", "process 0 on n0 wrote x = 1, y = 1", "process 1 on n1 wrote x = 2, y = 2");
     }
 
     @Test
-    void takesOneOrderForValid() {
-        assertThat(ending(2L, 2L).verdict()).isEqualTo(Verdict.VALID);
+    void reportsValidWhenWritesAreTotallyOrdered() {
+        assertThat(checkWithFinalValues(2L, 2L).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
-    void saysNothingOfRegistersThatOneNodeDidNotRead() {
-        ending(1L, 2L);
+    void ignoresRegistersWithoutFinalReadOnEveryNode() {
+        checkWithFinalValues(1L, 2L);
         operations.subList(operations.size() - 2, operations.size()).clear();
 
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
     }
 
-    private CheckResult ending(long x, long y) {
+    private CheckResult checkWithFinalValues(long x, long y) {
         operations.clear();
         transaction(0, List.of("w", "x", 1L), List.of("w", "y", 1L));
         transaction(1, List.of("w", "x", 2L), List.of("w", "y", 2L));

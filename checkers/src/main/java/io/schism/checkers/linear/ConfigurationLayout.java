@@ -1,0 +1,158 @@
+package io.schism.checkers.linear;
+
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.Action.Effect;
+import java.util.Arrays;
+
+/**
+ * The bit layout of a configuration in an array of longs. Immutable.
+ *
+ * <p>A configuration consists of a model state and, for each pending call, whether it has taken effect:
+ *
+ * <ul>
+ *   <li>the id of the state;
+ *   <li>one bit for each pending {@link Effect#CHANGES} call, set once it has taken effect;
+ *   <li>one bit for each pending {@link Effect#READS} call, set once it has taken effect;
+ *   <li>two bits for each pending {@link Effect#OVERWRITES} call: <em>used</em> if it has taken effect, and
+ *       <em>free</em> if it may have taken effect unobserved (see {@link Search});
+ *   <li>one counter for each distinct action of the indeterminate calls: how many of them have taken effect.
+ * </ul>
+ *
+ * <p>A call's bit slot is reused by another call of the same kind after it returns.
+ */
+final class ConfigurationLayout {
+    private static final int READS = 0;
+    private static final int OVERWRITES = 1;
+    private static final int CHANGES = 2;
+
+    /** The bit slot of each {@code ok} call, among the calls with the same kind of effect. */
+    final int[] slot;
+
+    /** The offset, in words, of the CHANGES bits. The next four fields are the offsets of the other sections. */
+    final int changes;
+
+    final int reads;
+    final int used;
+    final int free;
+    final int counts;
+
+    /** The size of a configuration, in words. */
+    final int words;
+
+    /** One mask per counter word, with each counter's guard bit: an extra top bit that its value never reaches. */
+    final long[] guards;
+
+    /** The word that holds each action's counter, or -1 if no indeterminate call has that action. */
+    final int[] countWord;
+
+    final int[] countShift;
+    final int[] countWidth;
+
+    ConfigurationLayout(Calls calls, int[] events) {
+        slot = new int[calls.size()];
+        int[] slotCounts = slots(calls, events);
+        changes = 1;
+        reads = changes + wordsFor(slotCounts[CHANGES]);
+        used = reads + wordsFor(slotCounts[READS]);
+        free = used + wordsFor(slotCounts[OVERWRITES]);
+        counts = free + wordsFor(slotCounts[OVERWRITES]);
+
+        int actions = calls.actions().size();
+        int[] indeterminateCounts = new int[actions];
+        for (int call = 0; call < calls.size(); call++) {
+            if (!calls.ok(call)) {
+                indeterminateCounts[calls.action(call)]++;
+            }
+        }
+        countWord = new int[actions];
+        countShift = new int[actions];
+        countWidth = new int[actions];
+        Arrays.fill(countWord, -1);
+        int word = 0;
+        int bit = 0;
+        long[] masks = new long[actions + 1];
+        for (int action = 0; action < actions; action++) {
+            if (indeterminateCounts[action] == 0) {
+                continue;
+            }
+            int width = 33 - Integer.numberOfLeadingZeros(indeterminateCounts[action]);
+            if (bit + width > 64) {
+                word++;
+                bit = 0;
+            }
+            countWord[action] = counts + word;
+            countShift[action] = bit;
+            countWidth[action] = width - 1;
+            bit += width;
+            masks[word] |= 1L << (bit - 1);
+        }
+        guards = Arrays.copyOf(masks, bit == 0 ? 0 : word + 1);
+        words = counts + guards.length;
+    }
+
+    private static int wordsFor(int bits) {
+        return (bits + 63) / 64;
+    }
+
+    private int[] slots(Calls calls, int[] events) {
+        int[] slotCounts = new int[3];
+        int[][] spare = new int[3][16];
+        int[] spares = new int[3];
+        for (int event : events) {
+            int call = event >> 1;
+            if (!calls.ok(call)) {
+                continue;
+            }
+            int kind = kind(calls.actionOf(call));
+            if ((event & 1) == 0) {
+                slot[call] = spares[kind] > 0 ? spare[kind][--spares[kind]] : slotCounts[kind]++;
+                continue;
+            }
+            if (spares[kind] == spare[kind].length) {
+                spare[kind] = Arrays.copyOf(spare[kind], spares[kind] * 2);
+            }
+            spare[kind][spares[kind]++] = slot[call];
+        }
+        return slotCounts;
+    }
+
+    private static int kind(Action action) {
+        return switch (action.effect()) {
+            case READS -> READS;
+            case OVERWRITES -> OVERWRITES;
+            case CHANGES -> CHANGES;
+        };
+    }
+
+    /**
+     * Returns whether every continuation of the second configuration is also possible from the first. This holds if
+     * both have the same state and CHANGES bits, and the first has done all reads of the second, has each overwrite
+     * either free or as in the second, and has used no more indeterminate calls of any action.
+     */
+    boolean covers(long[] one, int a, long[] other, int b) {
+        for (int i = 0; i < reads; i++) {
+            if (one[a + i] != other[b + i]) {
+                return false;
+            }
+        }
+        for (int i = reads; i < used; i++) {
+            if ((other[b + i] & ~one[a + i]) != 0) {
+                return false;
+            }
+        }
+        int span = free - used;
+        for (int i = used; i < free; i++) {
+            long notFree = ~one[a + i + span];
+            if (((one[a + i] ^ other[b + i]) & notFree) != 0 || (other[b + i + span] & notFree) != 0) {
+                return false;
+            }
+        }
+        for (int i = 0; i < guards.length; i++) {
+            long guard = guards[i];
+            if ((((other[b + counts + i] | guard) - one[a + counts + i]) & guard) != guard) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

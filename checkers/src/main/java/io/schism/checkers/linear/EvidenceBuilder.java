@@ -1,0 +1,215 @@
+package io.schism.checkers.linear;
+
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Literal;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.Model;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the {@link Evidence} for the calls that {@link Shrinker} selected. The operations are shown as recorded, and
+ * the message is true of the whole history, not only of the selection.
+ *
+ * <p>The evidence has these details:
+ *
+ * <ul>
+ *   <li>{@code key} and {@code model};
+ *   <li>{@code initial}: the initial state;
+ *   <li>{@code failing} and {@code failingInvocation}: the indexes of the illegal completion and of its invocation;
+ *   <li>{@code replacedBy}: the index of the invocation that overwrote the observed value, if known;
+ *   <li>{@code lastState}: all states that the failing call could have observed, or empty if there are too many;
+ *   <li>{@code paths}: up to 8 orders of the shown calls that lead to the failing call, each limited to its last 100
+ *       steps of the form {@code {"operation": invocation index, "state": resulting state}};
+ *   <li>{@code operations}: the number of calls shown;
+ *   <li>{@code operationsBefore}: the number of calls on the key up to the failure;
+ *   <li>{@code confirmed}: whether {@link ReferenceSearch} also found the shown calls invalid.
+ * </ul>
+ */
+final class EvidenceBuilder {
+    private static final int MAX_PATHS = 8;
+    private static final int MAX_LISTED = 4;
+    private static final int MAX_LINES = 60;
+    private static final int MAX_PATH_STEPS = 100;
+    private static final int SEARCH_STEP_LIMIT = 5_000;
+
+    private final History history;
+    private final Model model;
+    private final Object initial;
+    private final @Nullable Object key;
+
+    EvidenceBuilder(History history, Model model, Object initial, @Nullable Object key) {
+        this.history = history;
+        this.model = model;
+        this.initial = initial;
+        this.key = key;
+    }
+
+    /**
+     * Builds the evidence.
+     *
+     * @param counterexample the calls to show
+     * @param failing the history index of the illegal completion
+     * @param reason the reason why that completion is illegal
+     * @param before the number of calls on the key up to that completion
+     */
+    Evidence of(
+            Shrinker.Counterexample counterexample,
+            int failing,
+            ViolationReason reason,
+            int before,
+            boolean confirmed,
+            BudgetMeter meter) {
+        Calls calls = counterexample.calls();
+        int target = calls.returnedAt(failing);
+        List<@Nullable Object> states = new ArrayList<>();
+        counterexample.states().forEach(state -> states.add(model.toJson(state)));
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        details.put("key", key);
+        details.put("model", model.name());
+        details.put("initial", model.toJson(initial));
+        details.put("failing", history.get(failing).index());
+        details.put("failingInvocation", history.get(calls.invoked(target)).index());
+        if (reason.replacedBy() != History.NONE) {
+            details.put("replacedBy", history.get(reason.replacedBy()).index());
+        }
+        details.put("lastState", states);
+        details.put("paths", states.isEmpty() ? List.of() : paths(calls, target, meter));
+        details.put("operations", (long) calls.size());
+        details.put("operationsBefore", (long) before);
+        details.put("confirmed", confirmed);
+        String message = reason.anomaly() + ": " + formatter().failingCall(calls.invoked(target)) + ", but "
+                + reasonClause(target, reason, counterexample, states);
+        List<Operation> operations = operations(calls, reason.context());
+        return new Evidence("nonlinearizable", message, explanation(operations, message), operations, details, null);
+    }
+
+    private ViolationReason.CallFormatter formatter() {
+        return new ViolationReason.CallFormatter(history, model, key);
+    }
+
+    /** Returns why the target is illegal, as a clause that follows "but". */
+    private String reasonClause(
+            int target, ViolationReason reason, Shrinker.Counterexample counterexample, List<@Nullable Object> states) {
+        Action action = counterexample.calls().actionOf(target);
+        if (action.impossibleReason() != null) {
+            return action.impossibleReason();
+        }
+        if (reason.message() != null) {
+            return reason.message();
+        }
+        if (states.isEmpty()) {
+            return "no order of the operations up to that point allows this";
+        }
+        if (counterexample.states().stream()
+                .anyMatch(state -> !action.after(state).isEmpty())) {
+            // The call is legal in some state, like an acquire of a free lock, so the conflict is with a concurrent
+            // call.
+            return "at every possible linearization point " + conflictingCalls(counterexample.calls(), target);
+        }
+        String more =
+                states.size() > MAX_LISTED ? " or " + Formats.count(states.size() - MAX_LISTED, "other value") : "";
+        String caveat = counterexample.unobserved() == 0
+                ? ""
+                : "; " + Formats.count(counterexample.unobserved(), "unobserved indeterminate operation")
+                        + " cannot explain it either";
+        return "in every legal order of the operations up to that point, the state is "
+                + states.stream()
+                        .limit(MAX_LISTED)
+                        .map(state -> state instanceof String text
+                                ? '"' + text + '"'
+                                : formatter().value(state))
+                        .collect(Collectors.joining(" or "))
+                + more + caveat;
+    }
+
+    /** Names the calls that completed while the target was pending, because its effect makes one of them illegal. */
+    private String conflictingCalls(Calls calls, int target) {
+        ViolationReason.CallFormatter formatter = formatter();
+        List<String> conflictingCalls = IntStream.range(0, calls.size())
+                .filter(call ->
+                        calls.returned(call) > calls.invoked(target) && calls.returned(call) < calls.returned(target))
+                .mapToObj(call -> formatter.call(calls.invoked(call)))
+                .toList();
+        return "it conflicts with "
+                + (conflictingCalls.isEmpty() || conflictingCalls.size() > MAX_LISTED
+                        ? "an operation that"
+                        : String.join(" or ", conflictingCalls) + ", which")
+                + " completed in the meantime";
+    }
+
+    private String explanation(List<Operation> operations, String message) {
+        StringBuilder text = new StringBuilder(message).append(".\n");
+        text.append("These operations have no order that respects real time and is legal for model ")
+                .append(model.name())
+                .append(":\n");
+        for (Operation operation : operations.subList(0, Math.min(MAX_LINES, operations.size()))) {
+            text.append(String.format(
+                    "  %6d  process %-4d %-6s %s %s%n",
+                    operation.index(),
+                    operation.process(),
+                    operation.type().word(),
+                    operation.f(),
+                    Literal.of(operation.value())));
+        }
+        if (operations.size() > MAX_LINES) {
+            text.append("  … and ")
+                    .append(Formats.count(operations.size() - MAX_LINES, "more line"))
+                    .append('\n');
+        }
+        return text.toString();
+    }
+
+    /** Returns the recorded invocations and completions of these calls, in history order. */
+    private List<Operation> operations(Calls calls, List<Integer> context) {
+        TreeMap<Integer, Operation> lines = new TreeMap<>();
+        IntStream.concat(
+                        IntStream.range(0, calls.size()).map(calls::invoked),
+                        context.stream().mapToInt(Integer::intValue))
+                .forEach(invocation -> {
+                    lines.put(invocation, history.get(invocation));
+                    int pair = history.pairOf(invocation);
+                    if (pair != History.NONE) {
+                        lines.put(pair, history.get(pair));
+                    }
+                });
+        return List.copyOf(lines.values());
+    }
+
+    /** Returns some of the orders in which the calls can take effect before the failing call returns. */
+    private List<Object> paths(Calls calls, int failing, BudgetMeter meter) {
+        List<Linearizations.Node> last;
+        try {
+            last = Linearizations.until(calls, failing, initial, meter.withSteps(SEARCH_STEP_LIMIT));
+        } catch (BudgetExceededException e) {
+            return List.of(); // The paths are optional and do not affect the verdict.
+        }
+        List<Object> paths = new ArrayList<>();
+        for (Linearizations.Node node : last.subList(0, Math.min(MAX_PATHS, last.size()))) {
+            List<Object> steps = new ArrayList<>();
+            for (Linearizations.Node step = node;
+                    step.before() != null && steps.size() < MAX_PATH_STEPS;
+                    step = step.before()) {
+                Map<String, @Nullable Object> shown = new LinkedHashMap<>();
+                shown.put("operation", history.get(calls.invoked(step.call())).index());
+                shown.put("state", model.toJson(step.configuration().state()));
+                steps.add(Collections.unmodifiableMap(shown));
+            }
+            Collections.reverse(steps);
+            paths.add(steps);
+        }
+        return paths;
+    }
+}

@@ -1,0 +1,54 @@
+package io.schism.harness.environment.docker.image;
+
+import io.schism.harness.environment.process.JvmOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Defines the image of Schism itself. It runs nodes as processes inside its own container, which needs no privileges.
+ */
+final class HarnessImage {
+    /** Programs used by the reaper, the launcher script, the disks and docs/nightly/kubernetes.yaml. */
+    private static final List<String> TOOLS =
+            List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps");
+
+    private static final String LAUNCHER = """
+            #!/bin/sh
+            export SCHISM_ETCD_DIR=/opt/etcd LANG=C.UTF-8
+            exec %s/bin/java %s %s -Djdk.console=java.base -cp '%s' %s "$@"
+            """;
+
+    private HarnessImage() {}
+
+    /**
+     * Returns an image that runs the given main class. {@code systems} maps paths in the image to local binaries of the
+     * systems under test.
+     */
+    static ImageSpec spec(Class<?> main, Map<String, Path> systems) {
+        Map<String, Path> programs = new TreeMap<>(systems);
+        programs.put("/bin/sh", Programs.require("bash", "bash"));
+        for (String tool : TOOLS) {
+            programs.put("/usr/bin/" + tool, Programs.require(tool, "coreutils util-linux procps"));
+        }
+        String launcher = LAUNCHER.formatted(
+                ImageSpec.RUNTIME,
+                JvmOptions.ALLOW_NATIVE_ACCESS,
+                JvmOptions.ALLOW_UNSAFE,
+                ImageSpec.classPathInImage(),
+                main.getName());
+        List<Path> digestInputs = new ArrayList<>(programs.values());
+        digestInputs.addAll(ImageSpec.classPath().sorted().toList());
+        digestInputs.add(ImageSpec.javaHome().resolve("release"));
+        return new ImageSpec(
+                LocalImages.REPOSITORY_PREFIX + "harness:" + ImageSpec.digest(digestInputs, Map.of()),
+                "Schism with " + (systems.isEmpty() ? "no etcd" : String.join(", ", systems.keySet())),
+                () -> {
+                    RootFilesystem files = ImageSpec.withHarnessClassPath();
+                    programs.forEach((imagePath, program) -> files.programAt(program, imagePath));
+                    return files.script("/usr/bin/schism", launcher);
+                });
+    }
+}

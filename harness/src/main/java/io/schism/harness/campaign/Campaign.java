@@ -1,0 +1,490 @@
+package io.schism.harness.campaign;
+
+import io.schism.checkers.Formats;
+import io.schism.checkers.Verdict;
+import io.schism.harness.bugs.Recognition;
+import io.schism.harness.campaign.RunProcess.Outcome;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.docker.DockerCleanup;
+import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.FaultWindow;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignReport;
+import io.schism.results.campaign.CampaignRun;
+import io.schism.results.campaign.CampaignRun.Explanation;
+import io.schism.results.campaign.EarlierCampaigns;
+import io.schism.results.store.RunStore;
+import io.schism.results.store.RunStoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
+ * detected, comes first. Unresolved failures of earlier campaigns follow, then the combinations that were tested least
+ * recently. Part of the budget is reserved for shrinking new failures.
+ *
+ * <p>Call {@link #run} once. {@link #stop} is thread-safe.
+ */
+public final class Campaign {
+    /** Partitions a node that serves local reads, which causes stale reads within seconds, even on a busy machine. */
+    private static final List<String> CANARY = List.of(
+            "test",
+            "--system",
+            "ratis",
+            "--nodes",
+            "3",
+            "--set",
+            "read=stale",
+            "--faults",
+            "partition@one",
+            "--fault-interval",
+            "3s",
+            "--time-limit",
+            "12s");
+
+    private static final int MAX_CANARY_ATTEMPTS = 4;
+    /** The assumed duration of a run until one has finished. */
+    private static final Duration DEFAULT_RUN_DURATION = Duration.ofSeconds(45);
+    /** The divisor of the budget that is reserved for shrinking, once there is a new kind of failure. */
+    private static final int SHRINK_BUDGET_DIVISOR = 4;
+    /** The minimum time needed to reproduce a failure and try a smaller plan. */
+    private static final Duration MIN_SHRINK_TIME = Duration.ofMinutes(3);
+    /** Consecutive harness errors after which a target is skipped for a while; Docker may be down or the disk full. */
+    private static final int MAX_CONSECUTIVE_ERRORS = 3;
+
+    private static final Duration TARGET_BACKOFF = Duration.ofMinutes(10);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final List<String> schism;
+    private final CampaignDirectory folder;
+    private final Duration budget;
+    private final Matrix matrix;
+    private final int shard;
+    private final int shards;
+    private final DiskBudget disk;
+    private final Consumer<String> progress;
+    private final RunProcess process;
+    private final LongSupplier clock;
+    private final long startNanos;
+    private final Duration spentBefore;
+    private final List<CampaignTarget> targets;
+    /** The kinds of failure that this process has tried to shrink. */
+    private final Set<String> shrunk = new HashSet<>();
+
+    /** The number of runs that this process has completed, excluding canaries. */
+    private int completedRuns;
+
+    private volatile boolean stopped;
+    private volatile Optional<Shrink> shrinking = Optional.empty();
+
+    /**
+     * Creates a campaign, or resumes the one in {@code folder}. If that campaign used a different matrix, the new one
+     * gets a sibling directory.
+     *
+     * @param schism the command that starts Schism, without a subcommand
+     * @param folder the directory of the day's first campaign
+     * @param budget the time limit, including time spent before an interruption
+     * @param matrix the {@code nightly.yaml}, or empty to test everything
+     * @param shard the shard of the plan to run, starting at 1
+     * @param shards the number of shards
+     * @param keep the directory size in bytes above which valid runs are reduced to their summaries
+     * @param progress receives a progress line for each run
+     * @throws IllegalArgumentException if the matrix is invalid; the message names the line
+     * @throws EnvironmentException if nothing can be tested on this machine
+     */
+    public Campaign(
+            List<String> schism,
+            CampaignDirectory folder,
+            Duration budget,
+            Optional<Path> matrix,
+            int shard,
+            int shards,
+            long keep,
+            Consumer<String> progress) {
+        this(schism, folder, budget, matrix, shard, shards, keep, progress, System::nanoTime);
+    }
+
+    /** Creates a campaign with an injected nanosecond clock. */
+    Campaign(
+            List<String> schism,
+            CampaignDirectory folder,
+            Duration budget,
+            Optional<Path> matrix,
+            int shard,
+            int shards,
+            long keep,
+            Consumer<String> progress,
+            LongSupplier clock) {
+        this(schism, folder, budget, matrix, shard, shards, keep, progress, clock, CampaignTarget::of);
+    }
+
+    private Campaign(
+            List<String> schism,
+            CampaignDirectory folder,
+            Duration budget,
+            Optional<Path> matrix,
+            int shard,
+            int shards,
+            long keep,
+            Consumer<String> progress,
+            LongSupplier clock,
+            BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets) {
+        this.clock = clock;
+        this.startNanos = clock.getAsLong();
+        this.matrix = matrix.map(MatrixFile::read).orElse(Matrix.ALL);
+        this.targets = findTargets.apply(this.matrix, progress);
+        if (targets.stream().noneMatch(CampaignTarget::usable)) {
+            throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
+        }
+        this.schism = List.copyOf(schism);
+        this.shard = shard;
+        this.shards = shards;
+        this.folder = MatrixFile.folder(folder, this.matrix);
+        this.budget = budget;
+        this.disk = new DiskBudget(this.folder, keep, progress);
+        this.progress = progress;
+        this.process = new RunProcess(schism, this.folder.path());
+        Duration recorded =
+                this.folder.runs().stream().map(CampaignRun::duration).reduce(Duration.ZERO, Duration::plus);
+        // A killed campaign may not have stored its latest elapsed time.
+        this.spentBefore = CampaignShard.read(this.folder.path())
+                .map(CampaignShard::spent)
+                .filter(spent -> spent.compareTo(recorded) > 0)
+                .orElse(recorded);
+    }
+
+    /**
+     * Runs until the budget is spent, and updates the report after each run.
+     *
+     * @throws RunStoreException if another process is running this campaign
+     */
+    public CampaignReport run() {
+        try (CampaignDirectory.Lock lock = folder.lock()) {
+            return runLocked();
+        }
+    }
+
+    /** Returns the campaign's directory. */
+    public CampaignDirectory folder() {
+        return folder;
+    }
+
+    /**
+     * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
+     * names, and contacts none of its hosts.
+     *
+     * @throws IllegalArgumentException if the matrix is invalid
+     */
+    public static List<String> preview(
+            CampaignDirectory folder, Duration budget, Optional<Path> matrix, Consumer<String> progress) {
+        return new Campaign(
+                        List.of(),
+                        folder,
+                        budget,
+                        matrix,
+                        1,
+                        1,
+                        Long.MAX_VALUE,
+                        progress,
+                        System::nanoTime,
+                        CampaignTarget::preview)
+                .plan();
+    }
+
+    private List<String> plan() {
+        long runs = hasTimeForRun(Duration.ZERO) ? Math.max(1, left().dividedBy(averageRunDuration())) : 0;
+        return plan(EarlierCampaigns.before(folder)).lines(runs);
+    }
+
+    private CampaignPlan plan(EarlierCampaigns earlier) {
+        return new CampaignPlan(targets.stream().filter(CampaignTarget::usable).toList(), earlier, folder.day());
+    }
+
+    private CampaignReport runLocked() {
+        retryIfDiskFull(() -> {
+            matrix.file().write(folder);
+            CampaignTarget.write(targets, folder);
+            share(inProgressStatus()).write(folder);
+        });
+        EarlierCampaigns earlier = EarlierCampaigns.before(folder);
+        CampaignPlan plan = plan(earlier);
+        Set<Integer> completedNumbers =
+                folder.runs().stream().map(CampaignRun::number).collect(Collectors.toSet());
+        if (!completedNumbers.isEmpty()) {
+            progress.accept("resuming after " + Formats.count(folder.runs().size(), "run") + " of this campaign");
+        }
+        canary();
+        CampaignReport report = report(plan, earlier, inProgressStatus());
+        shrinkNewFailures(report);
+        // The plan is deterministic, so shards and resumed campaigns recompute it and skip the runs of others.
+        while (hasTimeForRun(Duration.ZERO)) {
+            PlannedRun planned = plan.next();
+            if (plan.number() % shards != shard % shards || completedNumbers.contains(plan.number())) {
+                continue;
+            }
+            if (isBackingOff(planned.place())) {
+                pause(SECOND);
+            } else {
+                executeAndRecord(plan.number(), planned);
+                completedRuns++;
+                report = report(plan, earlier, inProgressStatus());
+                disk.enforce();
+            }
+            shrinkNewFailures(report);
+        }
+        removeLeakedContainers();
+        return report(plan, earlier, missing());
+    }
+
+    /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
+    private String inProgressStatus() {
+        return "this campaign has not finished: " + describeElapsed() + " elapsed";
+    }
+
+    private String describeElapsed() {
+        return Formats.duration(spent().toNanos()) + " of " + Formats.duration(budget.toNanos());
+    }
+
+    /** Describes the requested work that was not done; empty if there is none. */
+    private String missing() {
+        if (stopped) {
+            return "the campaign was stopped after " + describeElapsed();
+        }
+        if (completedRuns == 0) {
+            return "no run was executed: " + describeElapsed() + " elapsed, and a run takes about "
+                    + Formats.duration(averageRunDuration().toNanos()) + "; increase --budget";
+        }
+        return shards > 1 ? "" : matrix.untested(targets, folder.runs());
+    }
+
+    /** Removes the Docker resources of runs that lost their engine, if the engine is reachable again. */
+    private void removeLeakedContainers() {
+        List<String> unknownDockerRuns = folder.runs().stream()
+                .filter(run -> run.arguments().contains("docker") && run.verdict() == Verdict.UNKNOWN)
+                .map(run -> String.valueOf(Path.of(run.directory()).getFileName()))
+                .toList();
+        if (!unknownDockerRuns.isEmpty() && DockerEngine.unsupportedReason().isEmpty()) {
+            try {
+                DockerCleanup cleanup = new DockerCleanup(DockerEngine.connect());
+                unknownDockerRuns.forEach(run -> cleanup.remove(Optional.of(DockerCleanup.name(run)))
+                        .forEach(resource -> progress.accept("removed " + resource + ", leaked by " + run)));
+            } catch (EnvironmentException e) {
+                progress.accept(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Writes the report and the shard's progress. */
+    private CampaignReport report(CampaignPlan plan, EarlierCampaigns earlier, String missing) {
+        CampaignReport report = new CampaignReport(
+                folder,
+                earlier,
+                plan.coverage(folder.runs()),
+                Optional.of(missing).filter(text -> !text.isEmpty()),
+                matrix.accept());
+        retryIfDiskFull(() -> {
+            folder.write(report);
+            share(missing).write(folder);
+        });
+        return report;
+    }
+
+    private CampaignShard share(String missing) {
+        return new CampaignShard(shard, shards, spent().toMillis(), missing);
+    }
+
+    /** Stops the current run early and starts no further runs. */
+    public void stop() {
+        stopped = true;
+        shrinking.ifPresent(Shrink::stop);
+        process.stop();
+    }
+
+    /** Verifies that the campaign can detect a bug, by retrying the canary until it is invalid. */
+    private void canary() {
+        PlannedRun planned = new PlannedRun("canary, ratis with read=stale", "register", List.of(), CANARY);
+        long previousAttempts =
+                folder.runs().stream().filter(CampaignRun::canary).count();
+        boolean detected = folder.runs().stream().anyMatch(run -> run.canary() && run.verdict() == Verdict.INVALID);
+        for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !stopped; i++) {
+            detected = executeAndRecord(0, planned).verdict() == Verdict.INVALID;
+        }
+    }
+
+    private CampaignRun executeAndRecord(int number, PlannedRun planned) {
+        Instant started = Instant.now();
+        CampaignRun run = execute(number, planned.withAdaptedRate(folder.runs()), started);
+        retryIfDiskFull(() -> folder.add(run));
+        process.recorded();
+        long left = left().toMinutes();
+        progress.accept(String.format(
+                "%-7s %4d s  %-22s %-18s %s%s",
+                run.status(),
+                run.duration().toSeconds(),
+                run.target(),
+                run.workload(),
+                String.join(" ", run.faults()),
+                "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
+        if (run.canary()) {
+            progress.accept("        " + run.outcome());
+        } else if (run.hasFailure() || run.verdict() != Verdict.VALID) {
+            String bug = run.explanation().bug();
+            progress.accept("        " + (bug.isEmpty() ? "" : "known bug " + bug + ": ") + run.reason());
+        }
+        return run;
+    }
+
+    /** Executes the run and checks the service limits, unless the run is already invalid. */
+    private CampaignRun execute(int number, PlannedRun planned, Instant started) {
+        Outcome outcome;
+        try {
+            outcome = process.run(planned.arguments());
+        } catch (EnvironmentException | RunStoreException e) {
+            // A full disk or a lack of memory ends this run, but not the campaign.
+            outcome = new Outcome(
+                    null, String.valueOf(e.getMessage()), "", null, Duration.between(started, Instant.now()));
+        }
+        Path directory = outcome.directory();
+        Map<String, Double> metrics = directory == null
+                ? Map.of()
+                : CampaignRun.metrics(RunStore.open(directory).readVerdict().orElse(null));
+        Optional<Matrix.Limits.Exceeded> exceeded = outcome.verdict() == Verdict.INVALID
+                ? Optional.empty()
+                : matrix.limits().exceeded(metrics);
+        return new CampaignRun(
+                number,
+                planned.place(),
+                planned.workload(),
+                planned.faults(),
+                process.userArguments(planned.arguments()),
+                started,
+                outcome.took().toMillis(),
+                outcome.verdict(),
+                exceeded.map(Matrix.Limits.Exceeded::message).orElse(outcome.reason()),
+                exceeded.map(limit -> "limit: " + limit.id()).orElse(outcome.anomaly()),
+                directory == null ? "" : folder.path().relativize(directory).toString(),
+                metrics,
+                directory == null ? List.of() : verifiedFaults(planned, directory),
+                directory == null || number == 0 ? Explanation.NONE : Recognition.of(RunStore.open(directory)));
+    }
+
+    /** Returns the planned faults that were verified. */
+    private static List<String> verifiedFaults(PlannedRun planned, Path directory) {
+        Set<String> verified = RunStore.open(directory).readFaults().stream()
+                .filter(FaultWindow::verified)
+                .map(fault -> FaultLabel.of(fault.fault(), fault.variant()))
+                .collect(Collectors.toSet());
+        return planned.faults().stream().filter(verified::contains).toList();
+    }
+
+    private boolean isBackingOff(String place) {
+        List<CampaignRun> targetRuns =
+                folder.runs().stream().filter(run -> run.target().equals(place)).toList();
+        List<CampaignRun> last =
+                targetRuns.subList(Math.max(0, targetRuns.size() - MAX_CONSECUTIVE_ERRORS), targetRuns.size());
+        return last.size() == MAX_CONSECUTIVE_ERRORS
+                && last.stream().allMatch(run -> run.verdict() == null)
+                && last.get(MAX_CONSECUTIVE_ERRORS - 1)
+                        .started()
+                        .plus(TARGET_BACKOFF)
+                        .isAfter(Instant.now());
+    }
+
+    /** Shrinks each new kind of failure once, when only the reserved time remains. Unused time goes to more runs. */
+    private void shrinkNewFailures(CampaignReport report) {
+        if (hasTimeForRun(budget.dividedBy(SHRINK_BUDGET_DIVISOR))) {
+            return;
+        }
+        List<CampaignRun> kinds = report.toShrink().stream()
+                .filter(run -> !shrunk.contains(run.kind()))
+                .toList();
+        for (int i = 0; i < kinds.size() && !stopped; i++) {
+            shrunk.add(kinds.get(i).kind());
+            shrink(kinds.get(i), left().dividedBy(kinds.size() - i));
+        }
+    }
+
+    /** Searches for the smallest run that fails in the same way. */
+    private void shrink(CampaignRun run, Duration share) {
+        if (share.compareTo(MIN_SHRINK_TIME) < 0) {
+            progress.accept("not enough time left to shrink " + run.directory() + "; run ./schism shrink on it later");
+            return;
+        }
+        try {
+            Shrink shrink = new Shrink(
+                    schism,
+                    RunStore.open(folder.path().resolve(run.directory())),
+                    share,
+                    line -> progress.accept("        " + line));
+            shrinking = Optional.of(shrink);
+            if (!stopped) {
+                shrink.run();
+            }
+        } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
+            progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());
+        } finally {
+            shrinking = Optional.empty();
+        }
+    }
+
+    private Duration spent() {
+        return spentBefore.plusNanos(clock.getAsLong() - startNanos);
+    }
+
+    private Duration left() {
+        Duration spent = spent();
+        return spent.compareTo(budget) > 0 ? Duration.ZERO : budget.minus(spent);
+    }
+
+    /** Returns whether the budget covers a run of average duration plus {@code after}. */
+    private boolean hasTimeForRun(Duration after) {
+        return !stopped && left().compareTo(averageRunDuration().plus(after)) >= 0;
+    }
+
+    private Duration averageRunDuration() {
+        List<CampaignRun> runs = folder.runs();
+        return runs.isEmpty()
+                ? DEFAULT_RUN_DURATION
+                : runs.stream()
+                        .map(CampaignRun::duration)
+                        .reduce(Duration.ZERO, Duration::plus)
+                        .dividedBy(runs.size());
+    }
+
+    /** Performs a write. If the disk is full, prunes old runs and retries until the budget is spent. */
+    private void retryIfDiskFull(Runnable write) {
+        for (boolean logged = false; true; logged = true) {
+            try {
+                write.run();
+                return;
+            } catch (RunStoreException e) {
+                if (stopped || left().isZero()) {
+                    throw e;
+                }
+                if (!logged) {
+                    progress.accept(e.getMessage() + "; freeing disk space and retrying");
+                }
+                disk.enforce();
+                pause(SECOND.multipliedBy(5));
+            }
+        }
+    }
+
+    private static void pause(Duration time) {
+        if (!Polling.sleep(time)) {
+            throw new EnvironmentException("interrupted");
+        }
+    }
+}

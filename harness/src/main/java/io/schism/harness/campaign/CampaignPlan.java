@@ -1,0 +1,84 @@
+package io.schism.harness.campaign;
+
+import io.schism.checkers.Formats;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.campaign.CampaignRun;
+import io.schism.results.campaign.EarlierCampaigns;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The sequence of runs in a campaign: unresolved failures of earlier campaigns, then the choices of {@link RunChooser}.
+ * Deterministic for the same targets, day and earlier campaigns. Not thread-safe.
+ */
+final class CampaignPlan {
+    private static final int MAX_LISTED = 20;
+
+    private final List<CampaignTarget> targets;
+    private final RunChooser chooser;
+    private final Deque<PlannedRun> reruns = new ArrayDeque<>();
+    private int number;
+
+    CampaignPlan(List<CampaignTarget> targets, EarlierCampaigns earlier, String day) {
+        this.targets = targets;
+        this.chooser = new RunChooser(targets, day.hashCode());
+        earlier.runs().forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
+        earlier.unresolvedFailures().stream()
+                .filter(run -> targets.stream().anyMatch(target -> target.name().equals(run.target())))
+                .map(run -> new PlannedRun(run.target(), run.workload(), run.faults(), run.arguments()))
+                .forEach(reruns::add);
+    }
+
+    /** Returns the number of the run that {@link #next} returned last, or 0 before the first call. */
+    int number() {
+        return number;
+    }
+
+    PlannedRun next() {
+        number++;
+        return reruns.isEmpty() ? chooser.next() : reruns.remove();
+    }
+
+    String coverage(List<CampaignRun> runs) {
+        return chooser.coverage(runs);
+    }
+
+    /** Describes the targets and the first runs. Consumes the plan. */
+    List<String> lines(long runs) {
+        List<String> lines = new ArrayList<>();
+        for (CampaignTarget target : targets) {
+            lines.add(target.name() + ": " + String.join(" ", target.options()));
+            lines.add("  workloads  " + String.join(", ", target.workloads()));
+            lines.add("  faults     " + faults(target));
+        }
+        lines.add("");
+        lines.add("The budget allows about " + Formats.count(runs, "run")
+                + (runs > MAX_LISTED ? "; the first " + MAX_LISTED + " of them:" : runs > 0 ? ":" : "."));
+        for (int i = 0; i < Math.min(runs, MAX_LISTED); i++) {
+            PlannedRun planned = next();
+            lines.add(String.format(
+                    "%3d  %-22s %-18s %s",
+                    number, planned.place(), planned.workload(), String.join(" ", planned.faults())));
+        }
+        return lines;
+    }
+
+    /** Formats a target's faults, such as {@code kill (all, one), pause (all)}. */
+    private static String faults(CampaignTarget target) {
+        return target.faults().stream()
+                .map(FaultLabel::parse)
+                .collect(Collectors.groupingBy(
+                        FaultLabel::fault,
+                        TreeMap::new,
+                        Collectors.mapping(FaultLabel::variant, Collectors.toCollection(TreeSet::new))))
+                .entrySet()
+                .stream()
+                .map(family -> family.getKey() + " (" + String.join(", ", family.getValue()) + ")")
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,45 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.store.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The progress of one shard of a campaign. Stored in the campaign's directory, so that a resumed campaign keeps to its
+ * budget and a merge detects missing shards. Immutable.
+ *
+ * @param part the shard number, starting at 1
+ * @param parts the number of shards
+ * @param spentMs the elapsed time in milliseconds
+ * @param missing a description of the unfinished work; empty if there is none
+ */
+record CampaignShard(int part, int parts, long spentMs, String missing) {
+    private static final String FILE = "part.json";
+
+    Duration spent() {
+        return Duration.ofMillis(spentMs);
+    }
+
+    void write(CampaignDirectory campaign) {
+        campaign.write(FILE, Json.line(this) + "\n");
+    }
+
+    /** Reads the progress from a campaign's directory; empty if none is stored. */
+    static Optional<CampaignShard> read(Path campaign) {
+        Path file = campaign.resolve(FILE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Json.read(Files.readString(file), CampaignShard.class)
+                    .orElseThrow(() -> new EnvironmentException(file + " is corrupt; delete it to continue")));
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,303 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.campaign.Matrix.Entry;
+import io.schism.harness.environment.DoctorCheck;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.run.Doctor;
+import io.schism.harness.system.Settings;
+import io.schism.harness.system.SystemOptions;
+import io.schism.harness.system.SystemType;
+import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.Aliases;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.store.Json;
+import io.schism.results.store.JsonLines;
+import io.schism.workloads.SessionWorkload;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A campaign target: one version of a system in one environment. Immutable.
+ *
+ * @param name the display name, such as {@code etcd 3.4.23, local}
+ * @param options the command-line options that select the target
+ * @param workloads the supported workloads, excluding those for lessons
+ * @param faults the labels of the available fault variants
+ * @param weight the target's relative share of the runs
+ */
+record CampaignTarget(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
+    /** Excluded because etcd serves corrupted data, so such runs are invalid for a known reason. */
+    private static final String CORRUPT_FILE_PREFIX = "corrupt-file:";
+
+    private static final String FILE = "places.jsonl";
+
+    CampaignTarget {
+        name = Aliases.campaignTarget(name);
+        options = Aliases.commandLine(options);
+        workloads = List.copyOf(workloads);
+        faults = faults.stream().map(Aliases::faults).toList();
+    }
+
+    /**
+     * Returns the targets that the matrix names, or else the systems of {@code --plugin}, or else all systems on this
+     * machine. A named target may not be {@linkplain #usable usable}.
+     *
+     * @param progress receives what is skipped, and why
+     * @throws IllegalArgumentException if a named target is invalid or unavailable; the message names the line
+     */
+    static List<CampaignTarget> of(Matrix matrix, Consumer<String> progress) {
+        return of(matrix, true, progress);
+    }
+
+    /**
+     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such
+     * targets are not probed, so they may list faults that turn out to be unavailable.
+     */
+    static List<CampaignTarget> preview(Matrix matrix, Consumer<String> progress) {
+        return of(matrix, false, progress);
+    }
+
+    private static List<CampaignTarget> of(Matrix matrix, boolean trusted, Consumer<String> progress) {
+        List<CampaignTarget> targets =
+                matrix.places().isEmpty() ? discover(matrix, progress) : named(matrix, trusted, progress);
+        targets.stream()
+                .filter(target -> !target.usable())
+                .forEach(target -> progress.accept("skipped " + target.name + ": none of the "
+                        + (target.workloads.isEmpty() ? "workloads" : "faults") + " in the matrix is supported"));
+        return targets;
+    }
+
+    /** Returns the options that enable the system's self-checks; empty if the target already sets one of them. */
+    List<String> selfChecks() {
+        Map<String, String> settings = new TreeMap<>();
+        Systems.all().stream()
+                .filter(type -> Collections.indexOfSubList(options, List.of("--system", type.name())) >= 0)
+                .forEach(type -> settings.putAll(type.selfCheckSettings()));
+        if (options.stream().anyMatch(option -> settings.containsKey(option.split("=", 2)[0]))) {
+            return List.of();
+        }
+        return settings.entrySet().stream()
+                .flatMap(each -> Stream.of("--set", each.getKey() + "=" + each.getValue()))
+                .toList();
+    }
+
+    /** Returns whether the target has at least one workload and one fault. */
+    boolean usable() {
+        return !workloads.isEmpty() && !faults.isEmpty();
+    }
+
+    private static List<CampaignTarget> named(Matrix matrix, boolean trusted, Consumer<String> progress) {
+        List<CampaignTarget> targets = new ArrayList<>();
+        for (int i = 0; i < matrix.places().size(); i++) {
+            Entry entry = matrix.places().get(i);
+            String pointer = "/targets/" + i;
+            boolean probe = trusted || !entry.mayNameExecutables();
+            check(entry, pointer, matrix.file(), probe);
+            CampaignTarget target;
+            try {
+                target = probe ? probed(entry, matrix, progress) : unprobed(entry, matrix, progress);
+            } catch (EnvironmentException e) {
+                throw matrix.file().invalid(pointer + "/environment", String.valueOf(e.getMessage()));
+            }
+            if (targets.stream().anyMatch(other -> other.name.equals(target.name))) {
+                throw matrix.file()
+                        .invalid(
+                                pointer,
+                                "duplicate target " + target.name + "; to run a target more often, set weight: 2");
+            }
+            targets.add(target);
+        }
+        return targets;
+    }
+
+    /** Validates each field separately, so that an error names the right line. */
+    private static void check(Entry entry, String pointer, MatrixFile file, boolean probe) {
+        SystemType type = Systems.named(entry.system());
+        new TreeMap<>(entry.set()).forEach((name, value) -> {
+            try {
+                var unused = Settings.of(type.settings(), Map.of(name, value));
+            } catch (IllegalArgumentException e) {
+                throw file.invalid(pointer + "/set/" + name, String.valueOf(e.getMessage()));
+            }
+        });
+        entry.version().flatMap(type::unsupportedReason).ifPresent(reason -> {
+            throw file.invalid(pointer + "/version", reason);
+        });
+        if (!probe) {
+            return;
+        }
+        try {
+            var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
+        } catch (IllegalArgumentException | EnvironmentException e) {
+            throw file.invalid(pointer + "/version", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static List<CampaignTarget> discover(Matrix matrix, Consumer<String> progress) {
+        List<CampaignTarget> targets = new ArrayList<>();
+        for (DoctorCheck finding : new Doctor(Optional.empty()).machine()) {
+            if (List.of("local", "docker").contains(finding.name())) {
+                if (finding.passed()) {
+                    targets.addAll(in(finding.name(), matrix, progress));
+                } else {
+                    progress.accept("skipped " + finding.name() + ": " + finding.message());
+                }
+            }
+        }
+        return targets;
+    }
+
+    private static List<CampaignTarget> in(String environment, Matrix matrix, Consumer<String> progress) {
+        List<CampaignTarget> targets = new ArrayList<>();
+        for (SystemType system : Systems.added().isEmpty() ? Systems.all() : Systems.added()) {
+            if (system.needsProgram()) {
+                continue;
+            }
+            if (system.programs().isEmpty()) {
+                progress.accept("skipped " + system.name() + ": not installed; see ./schism doctor");
+            }
+            for (Optional<String> program : system.programs()) {
+                try {
+                    targets.add(probed(
+                            new Entry(system.name(), environment, List.of(), program, Map.of(), 1), matrix, progress));
+                } catch (EnvironmentException missing) {
+                    progress.accept("skipped " + system.name()
+                            + program.map(" "::concat).orElse("") + ": " + missing.getMessage());
+                }
+            }
+        }
+        return targets;
+    }
+
+    /** Asks the system for its version and the environment for its faults, which runs the entry's programs. */
+    private static CampaignTarget probed(Entry entry, Matrix matrix, Consumer<String> progress) {
+        TestedSystem system = Systems.named(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
+        List<DoctorCheck> faults =
+                new Doctor(entry.version(), entry.hosts()).faults(entry.environment(), entry.system());
+        String version = system.description().getOrDefault("version", "");
+        return of(entry, matrix, version, system.capabilities()::containsAll, faults, progress);
+    }
+
+    /** Takes the entry as it is written, and assumes that every workload and fault is available. */
+    private static CampaignTarget unprobed(Entry entry, Matrix matrix, Consumer<String> progress) {
+        List<DoctorCheck> faults = FaultCatalog.standard().families().stream()
+                .flatMap(family -> family.variants().stream()
+                        .map(variant -> new DoctorCheck(FaultLabel.of(family.name(), variant.name()), true, "")))
+                .toList();
+        String version = entry.version().filter(name -> !name.contains("/")).orElse("");
+        CampaignTarget target = of(entry, matrix, version, needs -> true, faults, progress);
+        progress.accept(target.name + " was not probed, because --list runs no program named in the matrix;"
+                + " it may have fewer workloads and faults than listed");
+        return target;
+    }
+
+    private static CampaignTarget of(
+            Entry entry,
+            Matrix matrix,
+            String release,
+            Predicate<List<Class<?>>> supports,
+            List<DoctorCheck> faults,
+            Consumer<String> progress) {
+        SystemType type = Systems.named(entry.system());
+        StringBuilder name = new StringBuilder((type.name() + " " + release).strip());
+        List<String> options = new ArrayList<>(List.of("--system", type.name(), "--env", entry.environment()));
+        if (!entry.hosts().isEmpty()) {
+            options.addAll(List.of("--hosts", String.join(",", entry.hosts())));
+        }
+        entry.version().ifPresent(version -> {
+            options.addAll(List.of("--binary", version));
+            if (version.contains("/")) {
+                name.append(' ').append(version); // two builds may have the same version
+            }
+        });
+        new TreeMap<>(entry.set()).forEach((key, value) -> {
+            options.addAll(List.of("--set", key + "=" + value));
+            name.append(' ').append(key).append('=').append(value);
+        });
+        List<SessionWorkload> requestedWorkloads = matrix.workloads().isEmpty()
+                ? type.nightlyWorkloads()
+                : type.workloads().stream()
+                        .filter(workload -> matrix.workloads().contains(workload.name()))
+                        .toList();
+        name.append(", ").append(entry.environment());
+        List<String> available = available(faults);
+        for (String fault : matrix.faults()) {
+            if (!Matrix.selectsAny(fault, available)) {
+                progress.accept("skipped " + fault + " on " + name + ": " + whyUnavailable(fault, faults));
+            }
+        }
+        return new CampaignTarget(
+                name.toString(),
+                options,
+                requestedWorkloads.stream()
+                        .filter(workload -> supports.test(workload.requiredCapabilities()))
+                        .map(SessionWorkload::name)
+                        .toList(),
+                available.stream().filter(matrix::allows).toList(),
+                entry.weight());
+    }
+
+    /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */
+    static void write(List<CampaignTarget> targets, CampaignDirectory campaign) {
+        StringBuilder lines = new StringBuilder();
+        targets.forEach(target -> lines.append(Json.line(target)).append('\n'));
+        campaign.write(FILE, lines.toString());
+    }
+
+    /** Reads the targets that {@link #write} stored; empty if the file is missing. */
+    static List<CampaignTarget> read(Path campaign) {
+        return JsonLines.read(campaign.resolve(FILE), CampaignTarget.class);
+    }
+
+    /**
+     * Returns the {@code family:variant} names of the faults that a campaign can use.
+     *
+     * @throws EnvironmentException if the findings say that no node can be started
+     */
+    private static List<String> available(List<DoctorCheck> findings) {
+        List<String> faults = new ArrayList<>();
+        for (DoctorCheck finding : findings) {
+            if (FaultLabel.parse(finding.name()).variant().isEmpty()) {
+                if (!finding.passed()) {
+                    throw new EnvironmentException(finding.message());
+                }
+            } else if (unavailable(finding).isEmpty()) {
+                faults.add(finding.name());
+            }
+        }
+        return faults;
+    }
+
+    private static String whyUnavailable(String fault, List<DoctorCheck> findings) {
+        return findings.stream()
+                .filter(finding -> Matrix.selectsAny(fault, List.of(finding.name())))
+                .flatMap(finding -> unavailable(finding).stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns why a campaign cannot use the fault of this finding, or empty if it can. */
+    private static Optional<String> unavailable(DoctorCheck fault) {
+        if (!fault.passed()) {
+            return Optional.of(fault.message());
+        }
+        FaultLabel label = FaultLabel.parse(fault.name());
+        Optional<String> excluded = fault.name().startsWith(CORRUPT_FILE_PREFIX)
+                ? Optional.of("systems are not expected to survive it")
+                : FaultCatalog.standard()
+                        .variant(label.fault(), label.variant())
+                        .onlyOnDemand();
+        return excluded.map(reason -> "only ./schism test injects it (" + reason + ")");
+    }
+}

@@ -1,0 +1,74 @@
+package io.schism.harness.campaign;
+
+import io.schism.checkers.Verdict;
+import io.schism.nemesis.DirectoryTree;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignRun;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Limits a campaign's disk usage by reducing the oldest valid runs to their summaries. Runs that are not valid or
+ * exceeded a limit are kept in full.
+ */
+final class DiskBudget {
+    private static final Set<String> SUMMARY = Set.of("run.json", "verdict.json", "faults.jsonl", "report.html");
+
+    private final CampaignDirectory folder;
+    private final long maxBytes;
+    private final Consumer<String> progress;
+
+    /** Creates a budget of {@code most} bytes for the directory. */
+    DiskBudget(CampaignDirectory folder, long maxBytes, Consumer<String> progress) {
+        this.folder = folder;
+        this.maxBytes = maxBytes;
+        this.progress = progress;
+    }
+
+    /** Prunes runs until the directory is within the budget and uses at most half of the space available to it. */
+    void enforce() {
+        try {
+            long size = size(folder.path());
+            long goal = Math.min(maxBytes, (size + folder.path().toFile().getUsableSpace()) / 2);
+            for (CampaignRun run : folder.runs()) {
+                if (size <= goal) {
+                    return;
+                }
+                Path directory = folder.path().resolve(run.directory());
+                if (run.verdict() == Verdict.VALID
+                        && !run.hasFailure()
+                        && !run.directory().isEmpty()
+                        && Files.isDirectory(directory)) {
+                    size -= prune(directory);
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            progress.accept("cannot free disk space in " + folder.path() + ": " + e.getMessage());
+        }
+    }
+
+    private static long prune(Path run) throws IOException {
+        long before = size(run);
+        try (Stream<Path> files = Files.list(run)) {
+            for (Path file : files.toList()) {
+                if (!SUMMARY.contains(String.valueOf(file.getFileName()))) {
+                    DirectoryTree.remove(file);
+                }
+            }
+        }
+        return before - size(run);
+    }
+
+    private static long size(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+}

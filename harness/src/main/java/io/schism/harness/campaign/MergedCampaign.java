@@ -1,0 +1,176 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.nemesis.DirectoryTree;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignReport;
+import io.schism.results.campaign.CampaignRun;
+import io.schism.results.campaign.EarlierCampaigns;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Merges the shards of a campaign that ran on several machines. Does not modify the shards. */
+public final class MergedCampaign {
+    private static final String RUNS = "runs";
+
+    private MergedCampaign() {}
+
+    /**
+     * Merges the shards and writes the report.
+     *
+     * @param shardDirectories the shard directories, each with a {@code night.jsonl}
+     * @param campaign the destination; replaced if the shards contain all of its runs, so a merge can be repeated
+     * @throws IllegalArgumentException if the shards do not belong to one campaign
+     */
+    public static CampaignReport of(List<Path> shardDirectories, CampaignDirectory campaign) {
+        Map<String, CampaignTarget> targets = new LinkedHashMap<>();
+        Set<String> seen = new HashSet<>();
+        List<CampaignRun> runs = new ArrayList<>();
+        for (int i = 0; i < shardDirectories.size(); i++) {
+            Path part = shardDirectories.get(i);
+            CampaignTarget.read(part)
+                    .forEach(place -> targets.merge(place.name(), place, MergedCampaign::mergeTargets));
+            for (CampaignRun run : CampaignDirectory.at(part).runs()) {
+                if (!seen.add(identity(run))) {
+                    throw new IllegalArgumentException(
+                            part + " contains runs that are also in another shard; specify each shard only once");
+                }
+                runs.add(relocate(run, name(i)));
+            }
+        }
+        Matrix matrix = matrix(shardDirectories);
+        Optional<String> missing = missing(shardDirectories);
+        clear(campaign, shardDirectories, seen);
+        for (int i = 0; i < shardDirectories.size(); i++) {
+            copy(
+                    shardDirectories.get(i).resolve(RUNS),
+                    campaign.path().resolve(name(i)).resolve(RUNS));
+        }
+        runs.forEach(campaign::add);
+        List<CampaignTarget> all = List.copyOf(targets.values());
+        CampaignTarget.write(all, campaign);
+        matrix.file().write(campaign);
+        CampaignReport report = new CampaignReport(
+                campaign,
+                EarlierCampaigns.before(campaign),
+                new RunChooser(all, 0).coverage(runs),
+                missing.or(() -> Optional.of(matrix.untested(all, runs)).filter(text -> !text.isEmpty())),
+                matrix.accept());
+        campaign.write(report);
+        return report;
+    }
+
+    /** Returns the matrix that all shards share. */
+    private static Matrix matrix(List<Path> shardDirectories) {
+        Matrix first = MatrixFile.of(CampaignDirectory.at(shardDirectories.get(0)));
+        for (Path part : shardDirectories) {
+            if (!MatrixFile.of(CampaignDirectory.at(part)).definesSameCampaign(first)) {
+                throw new IllegalArgumentException(part + " used a different --matrix than " + shardDirectories.get(0)
+                        + "; merge only shards of one campaign");
+            }
+        }
+        return first;
+    }
+
+    /** Describes missing shards and the unfinished work of the others. */
+    private static Optional<String> missing(List<Path> shardDirectories) {
+        List<CampaignShard> shards = shardDirectories.stream()
+                .flatMap(part -> CampaignShard.read(part).stream())
+                .toList();
+        int all = shards.stream().mapToInt(CampaignShard::parts).max().orElse(0);
+        Stream<String> absent = IntStream.rangeClosed(1, all)
+                .filter(part -> shards.stream().noneMatch(shard -> shard.part() == part))
+                .mapToObj(part -> "shard " + part + " is missing");
+        Stream<String> unfinished = shards.stream()
+                .filter(shard -> !shard.missing().isEmpty())
+                .map(shard -> "shard " + shard.part() + ": " + shard.missing());
+        return Stream.concat(absent, unfinished).reduce((some, next) -> some + ", " + next);
+    }
+
+    private static String name(int part) {
+        return "part-" + (part + 1);
+    }
+
+    private static String identity(CampaignRun run) {
+        return run.started() + " " + run.number() + " " + run.arguments();
+    }
+
+    /** Removes the destination, unless it holds a shard or a run that no shard has. */
+    private static void clear(CampaignDirectory campaign, List<Path> shardDirectories, Set<String> shardRuns) {
+        boolean containsShard = shardDirectories.stream()
+                .anyMatch(part -> CampaignDirectory.at(part).path().startsWith(campaign.path()));
+        if (containsShard
+                || !campaign.runs().stream().map(MergedCampaign::identity).allMatch(shardRuns::contains)) {
+            throw new IllegalArgumentException(
+                    campaign.path() + " already holds a campaign; choose another destination with --runs");
+        }
+        try {
+            DirectoryTree.remove(campaign.path());
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot replace " + campaign.path() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static CampaignTarget mergeTargets(CampaignTarget one, CampaignTarget other) {
+        return new CampaignTarget(
+                one.name(),
+                one.options(),
+                union(one.workloads(), other.workloads()),
+                union(one.faults(), other.faults()),
+                one.weight());
+    }
+
+    private static List<String> union(Collection<String> some, Collection<String> others) {
+        return Stream.concat(some.stream(), others.stream()).distinct().toList();
+    }
+
+    /**
+     * Relocates a run into the merged campaign. Canaries are named by shard, because each shard must detect its own.
+     */
+    private static CampaignRun relocate(CampaignRun run, String part) {
+        Path directory = Path.of(run.directory()).normalize();
+        boolean inside = directory.startsWith(RUNS) && directory.getNameCount() > 1;
+        return run.at(run.canary() ? run.target() + ", " + part : run.target(), inside ? part + "/" + directory : "");
+    }
+
+    /** Copies regular files, as hard links where possible. Skips symbolic links, such as the one to the latest run. */
+    private static void copy(Path from, Path to) {
+        if (!Files.isDirectory(from)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : (Iterable<Path>) files::iterator) {
+                Path target = to.resolve(from.relativize(file).toString());
+                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.createDirectories(Objects.requireNonNull(target.getParent()));
+                    copyFile(file, target);
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new EnvironmentException("cannot copy " + from + " to " + to + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void copyFile(Path file, Path target) throws IOException {
+        try {
+            Files.createLink(target, file);
+        } catch (UnsupportedOperationException | FileSystemException linkUnsupported) {
+            Files.copy(file, target);
+        }
+    }
+}

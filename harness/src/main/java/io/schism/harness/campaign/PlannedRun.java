@@ -1,0 +1,72 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.run.ScenarioScheduler;
+import io.schism.results.campaign.CampaignRun;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The specification of one run in a campaign. Immutable.
+ *
+ * @param place the name of the target
+ * @param workload the name of the workload
+ * @param faults the fault labels, or {@code targeted}
+ * @param arguments the command line starting at {@code test}, without {@code --runs}
+ */
+record PlannedRun(String place, String workload, List<String> faults, List<String> arguments) {
+    private static final List<String> RANDOM_FAULT_OPTIONS =
+            List.of("--optional-faults", "--fault-interval", "2s", "--time-limit", "20s");
+
+    /** A time limit that lets every targeted scenario run once. */
+    private static final List<String> TARGETED_FAULT_OPTIONS = List.of("--time-limit", "35s");
+
+    /** One run in this many enables self-checks. The others match production, where self-checks are off. */
+    private static final int SELF_CHECK_PERIOD = 3;
+
+    private static final String RATE = "--rate";
+    private static final double LOWEST_RATE = 50;
+    private static final double HIGHEST_RATE = 3000;
+    /** The median latency in milliseconds below which the rate is raised. */
+    private static final double LOW_LATENCY_MS = 20;
+    /** The median latency in milliseconds above which the rate is lowered. */
+    private static final double HIGH_LATENCY_MS = 100;
+
+    PlannedRun {
+        faults = List.copyOf(faults);
+        arguments = List.copyOf(arguments);
+    }
+
+    static PlannedRun of(CampaignTarget place, String workload, List<String> faults, long seed) {
+        List<String> arguments = new ArrayList<>(List.of("test"));
+        arguments.addAll(place.options());
+        arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
+        arguments.addAll(faults.contains(ScenarioScheduler.ID) ? TARGETED_FAULT_OPTIONS : RANDOM_FAULT_OPTIONS);
+        if (seed % SELF_CHECK_PERIOD == 0) {
+            arguments.addAll(place.selfChecks());
+        }
+        arguments.addAll(List.of("--seed", Long.toString(seed)));
+        return new PlannedRun(place.name(), workload, faults, arguments);
+    }
+
+    /**
+     * Returns this run with a rate adapted to the latencies of earlier runs on the same target. Runs with an explicit
+     * rate, an unthrottled workload or no faults are unchanged.
+     */
+    PlannedRun withAdaptedRate(List<CampaignRun> runs) {
+        double rate = Systems.workload(workload).defaultRate();
+        if (rate == 0 || arguments.contains(RATE) || faults.isEmpty()) {
+            return this;
+        }
+        for (CampaignRun run : runs) {
+            double median = run.metrics().getOrDefault(CampaignRun.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
+            if (run.target().equals(place) && run.arguments().contains(RATE)) {
+                rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
+                rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
+            }
+        }
+        List<String> withRate = new ArrayList<>(arguments);
+        withRate.addAll(List.of(RATE, Long.toString(Math.round(rate))));
+        return new PlannedRun(place, workload, faults, withRate);
+    }
+}

@@ -1,0 +1,173 @@
+package io.schism.harness.campaign;
+
+import io.schism.checkers.Formats;
+import io.schism.nemesis.run.FaultScenario;
+import io.schism.nemesis.run.ScenarioScheduler;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.campaign.CampaignRun;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Chooses runs that cover all pairs of a workload and a fault, and all pairs of fault families. Draws random candidates
+ * and takes the one whose pairs were covered least recently, as in greedy pairwise testing (Cohen, Dalal, Fredman and
+ * Patton, "The AETG system", IEEE Transactions on Software Engineering 23(7), 1997). Deterministic for the same
+ * targets, earlier runs and seed. Not thread-safe.
+ */
+final class RunChooser {
+    /** Faults per run. More faults cover more pairs, but make a failure harder to attribute. */
+    private static final int FAULTS = 3;
+
+    private static final int CANDIDATES = 50;
+
+    /** One run in this many uses targeted faults, if the target has all the faults that they need. */
+    private static final int TARGETED_PERIOD = 4;
+
+    /**
+     * The first fault sets for each target, run with every general workload: repeated leader loss, loss of all nodes,
+     * and restarts that force clients to fail over. Of 30 servers with a seeded bug, those that passed a run with
+     * random faults failed under the first two sets.
+     */
+    private static final List<List<String>> INITIAL_FAULT_SETS = List.of(
+            List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
+
+    /** The workload that covers most of a key-value API. */
+    private static final String GENERAL = "store";
+    /** The substitutes for targets that do not support {@link #GENERAL}. */
+    private static final List<String> FALLBACK_WORKLOADS = List.of("append", "register");
+
+    /** The age assigned to a pair that was never covered. */
+    private static final long NEVER = 1_000_000;
+
+    private final List<CampaignTarget> targets;
+    private final long seed;
+    /** The number of the last run that covered each pair, counted from 1 across all campaigns. */
+    private final Map<String, Long> covered = new HashMap<>();
+
+    /** The number of runs per target across all campaigns. */
+    private final Map<String, Long> runs = new HashMap<>();
+
+    private final Map<String, Long> campaignRuns = new HashMap<>();
+    private long totalRuns;
+
+    RunChooser(List<CampaignTarget> targets, long seed) {
+        this.targets = List.copyOf(targets);
+        this.seed = seed;
+    }
+
+    /** Records a run, such as one from an earlier campaign, as covered. */
+    void remember(String target, String workload, List<String> faults) {
+        totalRuns++;
+        runs.merge(target, 1L, Long::sum);
+        pairs(target, workload, faults).forEach(pair -> covered.put(pair, totalRuns));
+    }
+
+    /** Returns a run of the least recently covered pairs, on the target with the fewest runs for its weight. */
+    PlannedRun next() {
+        Random random = new Random(seed + totalRuns * 0x9E3779B97F4A7C15L);
+        CampaignTarget target = targets.stream()
+                .min(Comparator.comparingDouble(this::weightedRuns))
+                .orElseThrow();
+        int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
+        List<String> general = general(target);
+        if (previousRuns < INITIAL_FAULT_SETS.size() * general.size()) {
+            List<String> drawn = new ArrayList<>(INITIAL_FAULT_SETS.get(previousRuns / general.size()));
+            drawn.retainAll(target.faults());
+            if (!drawn.isEmpty()) {
+                return plan(target, general.get(previousRuns % general.size()), drawn, random);
+            }
+        }
+        if (previousRuns % TARGETED_PERIOD == TARGETED_PERIOD - 1
+                && !general.isEmpty()
+                && target.faults().containsAll(FaultScenario.faults())) {
+            return plan(
+                    target,
+                    general.get(previousRuns / TARGETED_PERIOD % general.size()),
+                    List.of(ScenarioScheduler.ID),
+                    random);
+        }
+        String workload = "";
+        List<String> faults = List.of();
+        long best = -1;
+        for (int i = 0; i < CANDIDATES; i++) {
+            String candidate =
+                    target.workloads().get(random.nextInt(target.workloads().size()));
+            List<String> drawn = draw(target.faults(), random);
+            long score = pairs(target.name(), candidate, drawn).stream()
+                    .mapToLong(pair -> covered.containsKey(pair) ? totalRuns - covered.getOrDefault(pair, 0L) : NEVER)
+                    .sum();
+            if (score > best) {
+                best = score;
+                workload = candidate;
+                faults = drawn;
+            }
+        }
+        return plan(target, workload, faults, random);
+    }
+
+    private static List<String> general(CampaignTarget target) {
+        return target.workloads().contains(GENERAL)
+                ? List.of(GENERAL)
+                : FALLBACK_WORKLOADS.stream()
+                        .filter(target.workloads()::contains)
+                        .toList();
+    }
+
+    private PlannedRun plan(CampaignTarget target, String workload, List<String> faults, Random random) {
+        remember(target.name(), workload, faults);
+        campaignRuns.merge(target.name(), 1L, Long::sum);
+        return PlannedRun.of(target, workload, faults, random.nextInt(1_000_000));
+    }
+
+    private double weightedRuns(CampaignTarget target) {
+        return (double) campaignRuns.getOrDefault(target.name(), 0L) / target.weight();
+    }
+
+    /** Draws random faults from distinct families. */
+    private static List<String> draw(List<String> faults, Random random) {
+        List<String> drawn = new ArrayList<>();
+        for (int tries = 0; drawn.size() < FAULTS && tries < 10 * FAULTS; tries++) {
+            String fault = faults.get(random.nextInt(faults.size()));
+            if (drawn.stream().noneMatch(other -> family(other).equals(family(fault)))) {
+                drawn.add(fault);
+            }
+        }
+        drawn.sort(null);
+        return drawn;
+    }
+
+    private static String family(String fault) {
+        return FaultLabel.parse(fault).fault();
+    }
+
+    private static List<String> pairs(String target, String workload, List<String> faults) {
+        List<String> pairs = new ArrayList<>();
+        for (int i = 0; i < faults.size(); i++) {
+            pairs.add(target + "/" + workload + "/" + faults.get(i));
+            for (int j = i + 1; j < faults.size(); j++) {
+                pairs.add(target + "/" + family(faults.get(i)) + "/" + family(faults.get(j)));
+            }
+        }
+        return pairs;
+    }
+
+    /** Describes how many pairs these runs covered. Only verified faults count. */
+    String coverage(List<CampaignRun> runs) {
+        Set<String> covered = new HashSet<>();
+        runs.forEach(run -> covered.addAll(pairs(run.target(), run.workload(), run.verifiedFaults())));
+        long all = 0;
+        for (CampaignTarget target : targets) {
+            long families =
+                    target.faults().stream().map(RunChooser::family).distinct().count();
+            all += (long) target.faults().size() * target.workloads().size() + families * (families - 1) / 2;
+        }
+        return "Of " + Formats.count(all) + " pairs (a workload with a fault, or two fault families, per target), "
+                + Formats.count(covered.size()) + " were covered.";
+    }
+}

@@ -1,0 +1,293 @@
+package io.schism.harness.campaign;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.results.store.AtomicFile;
+import io.schism.results.store.Json;
+import io.schism.results.store.JsonLines;
+import io.schism.results.store.RunStore;
+import io.schism.results.store.RunStoreException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
+public final class RunProcess {
+    /** Generous, because a 20 s run takes up to two minutes on a busy machine with setup, recovery and checking. */
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration GRACE = Duration.ofSeconds(30);
+    private static final String PLUGIN_OPTION = "--plugin";
+
+    private final List<String> schism;
+    private final Path baseDirectory;
+    private volatile @Nullable ProcessHandle running;
+
+    /**
+     * The outcome of a run. Immutable.
+     *
+     * @param verdict the verdict, or null if the run ended without one
+     * @param reason the reason for the verdict, or the error
+     * @param anomaly the checker and anomaly, such as {@code replay: stale-read}; empty unless invalid
+     * @param directory the run directory, or null if there is none
+     * @param took the duration, including setup and checking
+     */
+    public record Outcome(
+            @Nullable Verdict verdict,
+            String reason,
+            String anomaly,
+            @Nullable Path directory,
+            Duration took) {}
+
+    /** A started run, stored so that the next command can adopt it if this one is killed. */
+    private record StartedRun(long pid, Instant at, List<String> command) {
+        StartedRun {
+            Objects.requireNonNull(at, "at");
+        }
+
+        /** Returns the process, or empty if it has exited. A process that started later has only reused the PID. */
+        Optional<ProcessHandle> process() {
+            return ProcessHandle.of(pid)
+                    .filter(process -> process.info()
+                            .startInstant()
+                            .map(start -> start.isBefore(at.plusSeconds(1)))
+                            .orElse(true));
+        }
+    }
+
+    /**
+     * Creates a launcher.
+     *
+     * @param schism the command that starts Schism, without a subcommand
+     * @param baseDirectory the directory that holds {@code runs} and the output of the last run
+     */
+    public RunProcess(List<String> schism, Path baseDirectory) {
+        this.schism = List.copyOf(schism);
+        this.baseDirectory = baseDirectory.toAbsolutePath();
+    }
+
+    /** Returns the arguments that a user would pass to {@code ./schism}, including this command's {@code --plugin}. */
+    List<String> userArguments(List<String> arguments) {
+        int pluginIndex = schism.indexOf(PLUGIN_OPTION);
+        List<String> command =
+                new ArrayList<>(pluginIndex < 0 ? List.of() : schism.subList(pluginIndex, pluginIndex + 2));
+        command.addAll(withoutPlugin(arguments));
+        return command;
+    }
+
+    /** Drops a stored {@code --plugin}, so that a rerun uses the plugin of the current campaign. */
+    private static List<String> withoutPlugin(List<String> arguments) {
+        return arguments.subList(arguments.indexOf(PLUGIN_OPTION) == 0 ? 2 : 0, arguments.size());
+    }
+
+    /**
+     * Runs {@code schism} with arguments that start at {@code test}. If a killed command had already started the same
+     * run, adopts its outcome instead. Call {@link #recorded} once the outcome is stored.
+     */
+    public Outcome run(List<String> arguments) {
+        List<String> command = new ArrayList<>(schism);
+        command.addAll(withoutPlugin(arguments));
+        command.addAll(List.of("--json", "--runs", baseDirectory.resolve("runs").toString()));
+        try {
+            Optional<Outcome> orphanOutcome = adoptOrphan(command);
+            return orphanOutcome.isPresent() ? orphanOutcome.get() : ended(start(command));
+        } finally {
+            running = null;
+        }
+    }
+
+    /** Marks the last outcome as stored, so that no later command adopts it. */
+    public void recorded() {
+        try {
+            Files.deleteIfExists(markerFile());
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot remove " + markerFile() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private StartedRun start(List<String> command) {
+        try {
+            Files.createDirectories(baseDirectory);
+            ProcessHandle process = new ProcessBuilder(command)
+                    .redirectOutput(out().toFile())
+                    .redirectError(err().toFile())
+                    .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+                    .start()
+                    .toHandle();
+            running = process;
+            StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command);
+            try {
+                AtomicFile.write(markerFile(), Json.line(startedRun));
+            } catch (RunStoreException e) {
+                // The run continues, but cannot be adopted if this command is killed.
+            }
+            return startedRun;
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot start " + schism.get(0) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Awaits an orphaned run. Returns empty if there is none, or if it had other arguments or left no verdict. */
+    private Optional<Outcome> adoptOrphan(List<String> command) {
+        Optional<StartedRun> startedRun =
+                JsonLines.read(markerFile(), StartedRun.class).stream().findFirst();
+        if (startedRun.isEmpty()) {
+            return Optional.empty();
+        }
+        Outcome ended = ended(startedRun.get());
+        return startedRun.get().command().equals(command) && ended.verdict() != null
+                ? Optional.of(ended)
+                : Optional.empty();
+    }
+
+    private Outcome ended(StartedRun startedRun) {
+        Optional<ProcessHandle> process = startedRun.process();
+        boolean inTime = process.map(this::awaitOrTerminate).orElse(true);
+        Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
+        if (!inTime) {
+            return new Outcome(null, "the run did not end within " + RUN_TIMEOUT.toMinutes() + " min", "", null, took);
+        }
+        return outcome(out())
+                .map(outcome -> ended(outcome, took))
+                .orElseGet(() -> new Outcome(null, lastError(err()), "", null, took));
+    }
+
+    /** Returns when an orphaned run wrote its verdict, which is when it ended. */
+    private static Instant written(Path out) {
+        try {
+            return Files.getLastModifiedTime(out).toInstant();
+        } catch (IOException e) {
+            return Instant.now();
+        }
+    }
+
+    /** Returns whether the process exited before the timeout, and terminates it otherwise. */
+    private boolean awaitOrTerminate(ProcessHandle process) {
+        running = process;
+        boolean inTime = endsWithin(process, RUN_TIMEOUT);
+        if (!inTime) {
+            end(process);
+        }
+        return inTime;
+    }
+
+    /** Returns the file that receives the run's standard output, which is its verdict. */
+    private Path out() {
+        return baseDirectory.resolve("last-run.json");
+    }
+
+    private Path err() {
+        return baseDirectory.resolve("last-run.log");
+    }
+
+    /** Returns the marker file that exists from the start of a run until its outcome is recorded. */
+    private Path markerFile() {
+        return baseDirectory.resolve("running.json");
+    }
+
+    private static Outcome ended(Map<String, @Nullable Object> outcome, Duration took) {
+        Verdict verdict = Verdict.valueOf(
+                Objects.toString(outcome.get("verdict"), "unknown").toUpperCase(Locale.ROOT));
+        Path directory = Path.of(Objects.toString(outcome.get("directory"), "")).toAbsolutePath();
+        return new Outcome(
+                verdict,
+                Objects.toString(outcome.get("reason"), ""),
+                verdict == Verdict.INVALID ? anomaly(RunStore.open(directory).readVerdict()) : "",
+                directory,
+                took);
+    }
+
+    /**
+     * Stops the current run, which still checks its partial history. Signals the process only after a grace period,
+     * because Ctrl-C in a terminal has already reached it.
+     */
+    public void stop() {
+        ProcessHandle process = running;
+        if (process != null) {
+            end(process);
+        }
+    }
+
+    private static void end(ProcessHandle process) {
+        if (!endsWithin(process, GRACE)) {
+            process.destroy();
+            if (!endsWithin(process, GRACE.multipliedBy(2))) {
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    private static boolean endsWithin(ProcessHandle process, Duration limit) {
+        try {
+            process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e); // onExit() never completes exceptionally
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EnvironmentException("interrupted", e);
+        }
+    }
+
+    private static Optional<Map<String, @Nullable Object>> outcome(Path out) {
+        try {
+            String text = Files.readString(out);
+            return text.isBlank() ? Optional.empty() : Optional.of(Json.object(text));
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot read " + out + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the run's last error message, which may be followed by the tail of a node's log. */
+    private static String lastError(Path err) {
+        try {
+            return Files.readAllLines(err).stream()
+                    .filter(line -> line.startsWith("schism: "))
+                    .reduce((first, last) -> last)
+                    .map(line -> line.substring("schism: ".length()))
+                    .orElse("the run ended without a verdict or an error message");
+        } catch (IOException e) {
+            return "the run ended without a verdict, and its log cannot be read: " + e.getMessage();
+        }
+    }
+
+    /**
+     * Returns the key that groups similar failures: the first invalid checker and its first anomaly. All transaction
+     * anomalies share one key, because a bug produces one or another by chance.
+     */
+    public static String anomaly(Optional<CheckResult> result) {
+        return result.stream()
+                .flatMap(whole -> whole.parts().stream())
+                .filter(part -> part.verdict() == Verdict.INVALID)
+                .findFirst()
+                .map(part ->
+                        part.checker() + kind(part).map(kind -> ": " + kind).orElse(""))
+                .orElse("unnamed");
+    }
+
+    private static Optional<String> kind(CheckResult part) {
+        return part.details().containsKey("not")
+                ? Optional.of("isolation-anomaly")
+                : part.evidence().stream().findFirst().map(Evidence::title);
+    }
+}

@@ -1,0 +1,130 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.results.RunInfo;
+import io.schism.results.store.Json;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The faults, options and settings that reproduce a run. Immutable.
+ *
+ * @param faults the faults in chronological order
+ * @param options the options by name, without dashes, such as {@code time-limit}
+ * @param settings the values of {@code --set}
+ */
+record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String, String> settings) {
+    static final String NODES = "nodes";
+    static final String TIME_LIMIT = "time-limit";
+    static final String CONCURRENCY = "concurrency";
+
+    private static final List<String> NAMES = List.of(
+            "system",
+            "env",
+            "hosts",
+            NODES,
+            "workload",
+            TIME_LIMIT,
+            "rate",
+            CONCURRENCY,
+            "ops-per-key",
+            "binary",
+            "image",
+            "call-timeout",
+            "ready-timeout");
+
+    Setup {
+        faults = List.copyOf(faults);
+        options = new LinkedHashMap<>(options);
+        settings = new LinkedHashMap<>(settings);
+    }
+
+    /** Returns the setup of a recorded run with the given faults. */
+    static Setup of(RunInfo info, List<PlannedFault> faults) {
+        Map<String, String> options = new LinkedHashMap<>();
+        for (String name : NAMES) {
+            Object value = info.configuration().get(name);
+            if (value instanceof List<?> values) {
+                if (!values.isEmpty()) {
+                    options.put(name, values.stream().map(String::valueOf).collect(Collectors.joining(",")));
+                }
+            } else if (value != null && !(name.equals("ops-per-key") && value.equals(0L))) {
+                options.put(name, String.valueOf(value));
+            }
+        }
+        return new Setup(faults, options, info.settings());
+    }
+
+    Setup with(List<PlannedFault> others) {
+        return new Setup(others, options, settings);
+    }
+
+    Setup with(String option, String value) {
+        Map<String, String> changed = new LinkedHashMap<>(options);
+        changed.put(option, value);
+        return new Setup(faults, changed, settings);
+    }
+
+    /** Returns a copy with the settings replaced. */
+    Setup withSettings(Map<String, String> others) {
+        return new Setup(faults, options, others);
+    }
+
+    /** Returns whether the system accepts another number of nodes. */
+    boolean resizable() {
+        return Systems.all().stream()
+                .noneMatch(type -> type.name().equals(options.get("system")) && type.startsOwnNodes());
+    }
+
+    int number(String option) {
+        return Integer.parseInt(Objects.requireNonNull(options.get(option), option));
+    }
+
+    /** Returns when the last fault ends. */
+    Duration end() {
+        return faults.stream().map(PlannedFault::end).max(Duration::compareTo).orElse(Duration.ZERO);
+    }
+
+    /** Returns the command line, starting at {@code test}. */
+    List<String> arguments(Path plan) {
+        List<String> arguments = new ArrayList<>(List.of("test"));
+        options.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
+        settings.forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
+        arguments.addAll(List.of("--plan", plan.toString()));
+        return arguments;
+    }
+
+    /** Returns the faults in the format of {@code --plan}. */
+    String plan() {
+        StringBuilder lines = new StringBuilder();
+        for (PlannedFault fault : faults) {
+            Map<String, @Nullable Object> line = new LinkedHashMap<>();
+            line.put("event", "planned");
+            line.put("id", fault.id());
+            line.put("at", fault.at().toMillis() + "ms");
+            line.put("hold", fault.hold().toMillis() + "ms");
+            line.put("fault", fault.fault());
+            line.put("variant", fault.variant());
+            line.put("seed", fault.seed());
+            line.put("parameters", fault.parameters());
+            lines.append(Json.line(line)).append('\n');
+        }
+        return lines.toString();
+    }
+
+    /** Returns the key of this setup in the trial log. */
+    String key() {
+        return options + " " + settings + " "
+                + faults.stream()
+                        .map(fault -> fault.id() + " for " + fault.hold())
+                        .toList();
+    }
+}

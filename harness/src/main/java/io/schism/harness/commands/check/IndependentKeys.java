@@ -1,0 +1,78 @@
+package io.schism.harness.commands.check;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Guards a checker against {@code jepsen.independent} tuples. If reads are invoked with {@code [key nil]}, transactions
+ * with {@code [key transaction]}, or compare-and-set with {@code [key [old new]]}, the checker would compare values of
+ * different keys, so the verdict is unknown.
+ *
+ * @param checker checks the history if its values contain no keys
+ */
+record IndependentKeys(Checker checker) implements Checker {
+    /** Operations that are invoked without a value. */
+    private static final Set<String> READS = Set.of("read", "get", "dequeue", "drain");
+
+    /** The {@code [version value]} placeholder of a read invocation in Jepsen's etcd tests. */
+    static final List<?> VERSIONED_READ = Arrays.asList(null, null);
+
+    @Override
+    public String name() {
+        return checker.name();
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        return keyed(history)
+                .map(read -> CheckResult.unknown(
+                        name(),
+                        describe(read) + ", such as operation " + read.index()
+                                + ", so the values include keys; add --independent"))
+                .orElseGet(() -> checker.check(history, budget));
+    }
+
+    /** Describes why the operation's value appears to contain a key. */
+    static String describe(Operation keyed) {
+        return switch (keyed.f()) {
+            case "txn" -> "transactions are invoked with [key transaction]";
+            case "cas" -> "cas is invoked with [key [old new]]";
+            default -> "reads are invoked with [key nil]";
+        };
+    }
+
+    /** Returns the first operation whose value definitely contains a key. */
+    static Optional<Operation> keyed(History history) {
+        // Prefer reads as evidence: the first element of a compare-and-set value may be a version.
+        boolean reads = history.operations().stream().anyMatch(operation -> READS.contains(operation.f()));
+        return history.operations().stream()
+                .filter(operation -> holdsKey(operation, !reads))
+                .findFirst();
+    }
+
+    private static boolean holdsKey(Operation operation, boolean considerCas) {
+        if (!operation.ofClient()
+                || operation.type() != Operation.Type.INVOKE
+                || operation.key() != null
+                || !(operation.value() instanceof List<?> pair)
+                || pair.size() != 2
+                || pair.get(0) == null) {
+            return false;
+        }
+        return READS.contains(operation.f())
+                ? pair.get(1) == null || VERSIONED_READ.equals(pair.get(1))
+                : !(pair.get(0) instanceof List<?>)
+                        && (operation.f().equals("txn")
+                                || (considerCas
+                                        && operation.f().equals("cas")
+                                        && pair.get(1) instanceof List<?> change
+                                        && change.size() == 2));
+    }
+}

@@ -1,0 +1,202 @@
+package io.schism.harness.custom;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Modifier;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
+ * always loaded from the parent.
+ */
+final class PluginClassLoader extends URLClassLoader {
+    private static final String CLASS = ".class";
+    private static final String SCHISM_PACKAGE = "io.schism.";
+    private static final String SERVICES = "META-INF/services/";
+
+    private final List<Path> entries;
+    /** The class path entries that hold the plug-in's own code, without its libraries. */
+    private final List<Path> pluginEntries;
+
+    private PluginClassLoader(List<Path> pluginEntries, List<Path> libraries) {
+        super(
+                "your-classes",
+                Stream.concat(pluginEntries.stream(), libraries.stream())
+                        .map(PluginClassLoader::url)
+                        .toArray(URL[]::new),
+                PluginClassLoader.class.getClassLoader());
+        this.pluginEntries = pluginEntries;
+        this.entries = Stream.concat(pluginEntries.stream(), libraries.stream()).toList();
+    }
+
+    /**
+     * Creates a loader from a class path. Each entry is a jar (with its libraries in a sibling {@code lib} directory),
+     * a directory of classes, or the {@code target} directory of a Maven project.
+     *
+     * @throws IllegalArgumentException if an entry does not exist
+     */
+    static PluginClassLoader of(String paths) {
+        Set<Path> pluginEntries = new LinkedHashSet<>();
+        Set<Path> libraries = new LinkedHashSet<>();
+        for (String entry : paths.split(File.pathSeparator)) {
+            Path path = Path.of(entry).toAbsolutePath().normalize();
+            if (!Files.exists(path)) {
+                throw new IllegalArgumentException(
+                        "--plugin (" + entry + ") does not exist; specify a jar or a directory of classes");
+            }
+            if (Files.isRegularFile(path)) {
+                pluginEntries.add(path);
+                libraries.addAll(jars(path.resolveSibling("lib")));
+                continue;
+            }
+            List<Path> classDirectories = Stream.of("classes", "test-classes")
+                    .map(path::resolve)
+                    .filter(Files::isDirectory)
+                    .toList();
+            pluginEntries.addAll(classDirectories.isEmpty() ? List.of(path) : classDirectories);
+            libraries.addAll(jars(path));
+            libraries.addAll(jars(path.resolve("lib")));
+            libraries.addAll(jars(path.resolve("dependency")));
+        }
+        return new PluginClassLoader(List.copyOf(pluginEntries), List.copyOf(libraries));
+    }
+
+    private static List<Path> jars(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static URL url(Path path) {
+        try {
+            return path.toUri().toURL();
+        } catch (MalformedURLException e) {
+            throw new IllegalArgumentException("--plugin (" + path + ") is not a valid class path entry", e);
+        }
+    }
+
+    /** Returns the full class path, for starting a child JVM. */
+    String path() {
+        return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /**
+     * Returns the plug-in's concrete {@link Cluster} classes that have a no-argument constructor.
+     *
+     * @throws IllegalArgumentException if there are none and some class failed to load
+     */
+    List<Class<? extends Cluster>> clusters() {
+        List<Class<? extends Cluster>> clusters = new ArrayList<>();
+        List<String> loadErrors = new ArrayList<>();
+        for (Path entry : pluginEntries) {
+            for (String name : names(entry)) {
+                try {
+                    Class<?> type = Class.forName(name, false, this);
+                    if (Cluster.class.isAssignableFrom(type)
+                            && !Modifier.isAbstract(type.getModifiers())
+                            && Stream.of(type.getDeclaredConstructors())
+                                    .anyMatch(constructor -> constructor.getParameterCount() == 0)) {
+                        clusters.add(type.asSubclass(Cluster.class));
+                    }
+                } catch (ClassNotFoundException | LinkageError e) {
+                    loadErrors.add(name + " cannot be loaded (" + e + ")");
+                }
+            }
+        }
+        if (clusters.isEmpty() && !loadErrors.isEmpty()) {
+            throw new IllegalArgumentException("--plugin contains no usable Cluster class: " + loadErrors.get(0)
+                    + "; put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies");
+        }
+        return clusters;
+    }
+
+    private static List<String> names(Path entry) {
+        try {
+            if (Files.isDirectory(entry)) {
+                return classNamesUnder(entry);
+            }
+            try (FileSystem jar = FileSystems.newFileSystem(entry)) {
+                return classNamesUnder(jar.getPath("/"));
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "--plugin (" + entry + ") is neither a jar nor a directory of classes", e);
+        }
+    }
+
+    private static List<String> classNamesUnder(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.map(file -> root.relativize(file).toString())
+                    .filter(file -> file.endsWith(CLASS)
+                            && !file.startsWith("META-INF")
+                            && !file.endsWith("module-info" + CLASS))
+                    .map(file -> file.substring(0, file.length() - CLASS.length())
+                            .replace('/', '.')
+                            .replace('\\', '.'))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (name.startsWith(SCHISM_PACKAGE)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            if (loaded == null) {
+                try {
+                    loaded = getPlatformClassLoader().loadClass(name);
+                } catch (ClassNotFoundException notInPlatform) {
+                    loaded = loadChildFirst(name);
+                }
+            }
+            if (resolve) {
+                resolveClass(loaded);
+            }
+            return loaded;
+        }
+    }
+
+    /**
+     * Hides Schism's service providers from a library that the plug-in bundles. They implement Schism's copy of the
+     * service interface, which makes SLF4J print warnings.
+     */
+    @Override
+    public Enumeration<URL> getResources(String name) throws IOException {
+        String service = name.startsWith(SERVICES) ? name.substring(SERVICES.length()) : SCHISM_PACKAGE;
+        boolean bundled =
+                !service.startsWith(SCHISM_PACKAGE) && findResource(service.replace('.', '/') + CLASS) != null;
+        return bundled ? findResources(name) : super.getResources(name);
+    }
+
+    private Class<?> loadChildFirst(String name) throws ClassNotFoundException {
+        try {
+            return findClass(name);
+        } catch (ClassNotFoundException notInPlugin) {
+            return super.loadClass(name, false);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.schism.harness.tuning;
+
+import io.schism.harness.simulation.ClusterModel;
+import io.schism.harness.simulation.LeaderPauses;
+import io.schism.harness.simulation.Outages;
+import io.schism.harness.simulation.Outages.Way;
+import java.time.Duration;
+
+/**
+ * The simulated behaviour of one setting. Immutable.
+ *
+ * @param timeouts the setting
+ * @param median the p50 failover time
+ * @param p90 the p90 failover time
+ * @param toleratedPause the longest leader pause that causes no election, even in an idle cluster
+ * @param works whether elections converge
+ */
+public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duration toleratedPause, boolean works) {
+    private static final int FAILOVERS = 600;
+    private static final int PAUSES = 200;
+
+    /**
+     * Simulates one setting. Equal seeds give equal results.
+     *
+     * @param way the leader fault
+     * @param disk the mean disk write latency
+     * @throws IllegalArgumentException if the system rejects the timeouts
+     */
+    public static Forecast of(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {
+        ClusterModel model = conditions.model(timeouts, disk);
+        Outages outages = Outages.simulate(model, way, FAILOVERS, seed);
+        return new Forecast(
+                timeouts,
+                outages.served().median(),
+                outages.served().percentile(90),
+                // An idle cluster detects a pause soonest, and is much faster to simulate.
+                LeaderPauses.longestToleratedPause(model.withClients(false), PAUSES, seed),
+                outages.givenUp() < 0.01);
+    }
+}

@@ -1,0 +1,113 @@
+package io.schism.harness.tuning;
+
+import io.schism.checkers.history.BoundedGzipStream;
+import io.schism.checkers.history.MalformedHistoryException;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+
+/** Finds log files and streams their lines. */
+final class LogFiles {
+    /** Longer lines are truncated, so that a data file next to the logs cannot fill the heap. */
+    private static final int MAX_LINE_LENGTH = 1 << 16;
+
+    private static final String GZIP = "1f8b";
+    private static final int MAGIC_BYTES = 4;
+
+    /** Formats that would otherwise pass for a log without events, by their magic number. */
+    private static final Map<String, String> UNSUPPORTED =
+            Map.of("fd377a58", "xz", "28b52ffd", "zstd", "425a68", "bzip2", "504b0304", "zip", "4c504b53", "journal");
+
+    private LogFiles() {}
+
+    /**
+     * Returns the path itself, which may be a pipe, or the regular files below it if it is a directory. Follows
+     * symbolic links and returns each file once.
+     */
+    static List<Path> find(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return List.of(path);
+        }
+        Map<Path, Path> byRealPath = new TreeMap<>();
+        Files.walkFileTree(path, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                if (attributes.isRegularFile()) {
+                    byRealPath.putIfAbsent(file.toRealPath(), file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+                if (e instanceof FileSystemLoopException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw new IOException(file + " cannot be read (" + e.getClass().getSimpleName() + ")", e);
+            }
+        });
+        return List.copyOf(byRealPath.values());
+    }
+
+    /**
+     * Passes each line and its number, starting at 1, to the consumer. Decompresses gzip.
+     *
+     * @throws IOException if the file cannot be read to its end or has an unsupported format
+     */
+    static void read(Path file, ObjLongConsumer<String> consumer) throws IOException {
+        try (InputStream bytes = new BufferedInputStream(new FileInputStream(file.toFile())) {
+                    // GZIPInputStream ignores the next member of `cat *.gz` if the pipe is empty at that moment.
+                    @Override
+                    public synchronized int available() {
+                        return 1;
+                    }
+                };
+                Reader text = new InputStreamReader(decompressed(bytes), StandardCharsets.UTF_8)) {
+            StringBuilder line = new StringBuilder();
+            char[] buffer = new char[8192];
+            long number = 0;
+            for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
+                for (int i = 0; i < count; i++) {
+                    if (buffer[i] == '\n') {
+                        consumer.accept(line.toString(), ++number);
+                        line.setLength(0);
+                    } else if (line.length() < MAX_LINE_LENGTH) {
+                        line.append(buffer[i]);
+                    }
+                }
+            }
+            consumer.accept(line.toString(), ++number);
+        } catch (MalformedHistoryException tooLarge) {
+            throw new IOException(tooLarge.getMessage(), tooLarge);
+        }
+    }
+
+    private static InputStream decompressed(InputStream bytes) throws IOException {
+        bytes.mark(MAGIC_BYTES);
+        String magic = HexFormat.of().formatHex(bytes.readNBytes(MAGIC_BYTES));
+        bytes.reset();
+        for (Map.Entry<String, String> format : UNSUPPORTED.entrySet()) {
+            if (magic.startsWith(format.getKey())) {
+                throw new IOException("the " + format.getValue() + " format is not supported; convert it to text");
+            }
+        }
+        return magic.startsWith(GZIP) ? new BoundedGzipStream(bytes, "it") : bytes;
+    }
+}

@@ -1,0 +1,329 @@
+package io.schism.harness.tuning;
+
+import io.schism.harness.disk.NodeDisks;
+import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.local.LocalEnvironment;
+import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.run.Environments;
+import io.schism.harness.run.engine.Recorder;
+import io.schism.harness.run.replica.RoleWatch;
+import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.NodePoll;
+import io.schism.harness.system.PinnedSessionFactory;
+import io.schism.harness.system.Readiness;
+import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.target.Control;
+import io.schism.nemesis.target.DiskControl;
+import io.schism.nemesis.target.DiskImpairment;
+import io.schism.nemesis.target.Link;
+import io.schism.nemesis.target.LinkImpairment;
+import io.schism.nemesis.target.Node;
+import io.schism.workloads.Workload;
+import io.schism.workloads.client.Client;
+import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.client.Session;
+import io.schism.workloads.client.SessionFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+
+/** A running cluster under the requested conditions, with continuous writes through every node. Not thread-safe. */
+final class RealCluster implements AutoCloseable {
+    /** The name of the client history file in the cluster's directory. */
+    static final String HISTORY = "history.jsonl";
+
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+    private static final long POLL_INTERVAL_MS = 5;
+
+    /** The poll interval for plugins, which may open a connection per poll. */
+    private static final long PLUGIN_POLL_INTERVAL_MS = 100;
+
+    private final TestedSystem system;
+    private final Environment environment;
+    private final Map<Node, Session> sessions = new LinkedHashMap<>();
+    private final SplittableRandom random;
+    private final long origin = System.nanoTime();
+    private final Duration recoveryTimeout;
+    private final Duration settleTime;
+    private final Duration cycle;
+    private final Duration deadline;
+    private final List<DiskControl.ActiveDiskImpairment> slowed = new ArrayList<>();
+    private final Optional<PacketLoss> loss;
+    private final Recorder history;
+    private final Probes probes;
+    private final RoleWatch roles;
+    private final boolean plugin;
+
+    /** The leader and its term; the term is 0 if the system does not report it. */
+    record Leader(Node node, long term) {}
+
+    /**
+     * Starts the cluster and waits until it is ready.
+     *
+     * @param directory a new directory for the node logs
+     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws EnvironmentException if the cluster does not start
+     */
+    RealCluster(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
+        random = new SplittableRandom(seed);
+        Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
+        recoveryTimeout = Duration.ofSeconds(20).plus(timeouts.election().multipliedBy(20));
+        // Connections between followers may recover last, and their state cannot be queried.
+        settleTime = Duration.ofMillis(200).plus(timeouts.heartbeat()).plus(roundTrip.multipliedBy(2));
+        // An etcd follower resets its timer on each heartbeat. A Ratis follower checks for heartbeats only when its
+        // timer expires.
+        cycle = conditions.system().equals("ratis") ? timeouts.election() : timeouts.heartbeat();
+        deadline = CALL_TIMEOUT.plus(roundTrip.multipliedBy(4));
+        plugin = conditions.isPlugin();
+        system = conditions.create(timeouts);
+        Conditions localConditions = conditions.supportedLocally();
+        environment = environment(localConditions, system, directory);
+        try {
+            environment.prepare(Set.of(Control.LINKS));
+            system.prepare(directory);
+            environment.start(system);
+            Readiness.await(environment, system, STARTUP_TIMEOUT);
+            if (!system.knowsLeader()) {
+                throw new EnvironmentException(
+                        "tune cannot identify the leader; implement roles() or leader() for " + system.name());
+            }
+            LinkImpairment delay = conditions.delay();
+            if (!roundTrip.isZero() && conditions.machines().isEmpty()) {
+                environment.network().impair(delay, links(environment.nodes()));
+            }
+            if (!localConditions.diskDelay().isZero()) {
+                DiskControl disks = environment.disks().orElseThrow();
+                environment
+                        .nodes()
+                        .forEach(node -> slowed.add(
+                                disks.impair(node, new DiskImpairment.SlowSync(localConditions.diskDelay()))));
+            }
+            loss = localConditions.loss() == 0
+                    ? Optional.empty()
+                    : Optional.of(PacketLoss.start(environment.nodeConfigs(), localConditions.loss()));
+            if (!plugin) {
+                environment.nodes().forEach(node -> sessions.put(node, connect(node)));
+            }
+            long gap =
+                    Math.max(4_000_000, Math.min(25_000_000, timeouts.election().toNanos() / 40));
+            history = Recorder.open(directory.resolve(HISTORY), this::now);
+            Duration probeTimeout = Duration.ofMillis(250).plus(roundTrip.multipliedBy(4));
+            probes = new Probes(
+                    clients(conditions, probeTimeout), environment, probeTimeout, Duration.ofNanos(gap), history);
+            roles = RoleWatch.start(system, environment, this::now, directory.resolve("roles.jsonl"));
+        } catch (IOException | RuntimeException e) {
+            boolean interrupted = Thread.interrupted(); // close() waits, which an interrupted thread cannot
+            environment.close();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+                throw new EnvironmentException("interrupted while the cluster was starting", e);
+            }
+            throw e instanceof RuntimeException known
+                    ? known
+                    : new EnvironmentException("cannot write the history: " + e.getMessage(), e);
+        }
+    }
+
+    private Function<Node, Client> clients(Conditions conditions, Duration callDeadline) {
+        Workload registers = Systems.named(conditions.system()).workload("register");
+        SessionFactory stores = plugin
+                ? system.sessionFactory(environment, callDeadline)
+                : new PinnedSessionFactory<>(
+                        nodes(), node -> system.session(environment.clientAddress(node), callDeadline));
+        return node -> registers.open(stores, nodes().indexOf(node));
+    }
+
+    private static Environment environment(Conditions localConditions, TestedSystem system, Path directory) {
+        if (localConditions.machines().isPresent()) {
+            return Environments.ssh(
+                    localConditions.machines().get().hosts(), localConditions.nodes(), system, directory, line -> {});
+        }
+        LocalLayout layout = LocalLayout.of(localConditions.nodes(), directory).withPeerPorts(system.peerPorts());
+        return localConditions.diskDelay().isZero()
+                ? LocalEnvironment.create(layout)
+                : LocalEnvironment.create(
+                        layout, Optional.empty(), Optional.of(NodeDisks.create(layout.nodes(), directory, false)));
+    }
+
+    /** Opens a client session to the node. */
+    Session connect(Node node) {
+        return system.session(environment.clientAddress(node), deadline);
+    }
+
+    List<Node> nodes() {
+        return environment.nodes();
+    }
+
+    /** Returns the nanoseconds since the cluster was created, which is the clock of the role log. */
+    long now() {
+        return System.nanoTime() - origin;
+    }
+
+    /** Returns why the packet loss or disk delay could not be verified; empty if both took effect. */
+    Optional<String> verificationFailure() {
+        if (loss.filter(packets -> packets.dropped() == 0).isPresent()) {
+            return Optional.of("no packet was dropped; increase --budget or --loss");
+        }
+        return slowed.stream().anyMatch(disk -> disk.affected() == 0)
+                ? Optional.of("the disk delay had no effect on at least one node")
+                : Optional.empty();
+    }
+
+    /** Sleeps for a random part of the followers' timer cycle, so that faults hit every phase of it. */
+    void sleepRandomPhase() {
+        sleep(Duration.ofNanos(random.nextLong(cycle.toNanos() + 1)));
+    }
+
+    /** Waits until a write sent after this call succeeds, and returns that time on the clock of {@link #now}. */
+    long awaitWrite() {
+        long from = System.nanoTime();
+        probes.await(from);
+        while (probes.firstSuccess() == Long.MAX_VALUE) {
+            if (System.nanoTime() - from > recoveryTimeout.toNanos()) {
+                throw new EnvironmentException(
+                        "no write succeeded within " + recoveryTimeout.toSeconds() + " s of the leader failure");
+            }
+            sleep(Duration.ofMillis(1));
+        }
+        return probes.firstSuccess() - origin;
+    }
+
+    /** Pauses the leader for the given time. */
+    void pause(Node leader, Duration time) {
+        long from = System.nanoTime();
+        environment.processes().pause(leader);
+        try {
+            sleep(time.minusNanos(System.nanoTime() - from));
+        } finally {
+            environment.processes().resume(leader);
+        }
+    }
+
+    /** Fails the leader and returns the action that heals it. */
+    Runnable inject(Node leader, Way way) {
+        return switch (way) {
+            case KILL -> {
+                environment.processes().kill(leader);
+                yield () -> environment.processes().start(leader);
+            }
+            case PAUSE -> {
+                environment.processes().pause(leader);
+                yield () -> environment.processes().resume(leader);
+            }
+            case PARTITION -> {
+                List<Node> all = new ArrayList<>(environment.nodes());
+                all.add(Node.CLIENTS);
+                List<Link> leaderLinks = links(all).stream()
+                        .filter(link -> link.from().equals(leader) || link.to().equals(leader))
+                        .toList();
+                yield environment.network().impair(new LinkImpairment.Drop(), leaderLinks)::close;
+            }
+        };
+    }
+
+    /** Waits until the cluster is healthy and stable, and returns its leader. */
+    Leader awaitHealthy() {
+        long limit = System.nanoTime() + recoveryTimeout.toNanos();
+        long since = System.nanoTime();
+        Optional<Leader> before = Optional.empty();
+        // Followers of other systems may refuse writes.
+        int writable = plugin ? 1 : nodes().size();
+        while (true) {
+            Optional<Leader> leader = plugin
+                    ? pluginLeader()
+                    : agreedLeader(
+                            NodePoll.query(environment.nodes(), this::status).values());
+            long now = System.nanoTime();
+            if (leader.isEmpty() || !leader.equals(before)) {
+                since = now;
+                before = leader;
+            } else if (now - since > settleTime.toNanos() && probes.writableNodesSince(since) >= writable) {
+                return leader.get();
+            }
+            if (now > limit) {
+                throw new EnvironmentException(
+                        "the cluster did not recover within " + recoveryTimeout.toSeconds() + " s");
+            }
+            sleep(Duration.ofMillis(plugin ? PLUGIN_POLL_INTERVAL_MS : POLL_INTERVAL_MS));
+        }
+    }
+
+    /** Returns a plugin system's leader if all nodes are healthy. The term is the highest in any log. */
+    private Optional<Leader> pluginLeader() {
+        if (!nodes().stream().allMatch(node -> system.healthy(environment, node, deadline))) {
+            return Optional.empty();
+        }
+
+        return system.leader(environment, deadline).map(node -> new Leader(node, roles.highestTerm()));
+    }
+
+    private Optional<NodeStatus> status(Node node) {
+        Session session = sessions.get(node);
+        return session == null
+                ? Optional.empty()
+                : Optional.of(session.require(Replica.class).status());
+    }
+
+    /** Returns the leader if all nodes agree on it and on the term. */
+    private Optional<Leader> agreedLeader(Collection<NodeStatus> statuses) {
+        List<NodeStatus> leading =
+                statuses.stream().filter(NodeStatus::isLeader).toList();
+        if (statuses.size() < environment.nodes().size() || leading.size() != 1) {
+            return Optional.empty();
+        }
+        NodeStatus leader = leading.get(0);
+        boolean all = statuses.stream()
+                .allMatch(each -> each.term() == leader.term() && each.leader().equals(Optional.of(leader.node())));
+        return all ? Optional.of(new Leader(new Node(leader.node()), leader.term())) : Optional.empty();
+    }
+
+    private static List<Link> links(List<Node> nodes) {
+        List<Link> links = new ArrayList<>();
+        for (Node from : nodes) {
+            for (Node to : nodes) {
+                if (!from.equals(to)) {
+                    links.add(new Link(from, to));
+                }
+            }
+        }
+        return links;
+    }
+
+    static void sleep(Duration time) {
+        if (!Polling.sleep(time)) {
+            throw new EnvironmentException("interrupted");
+        }
+    }
+
+    /** Stops the cluster and keeps its logs. Idempotent. */
+    @Override
+    public void close() {
+        boolean interrupted = Thread.interrupted(); // even after an interrupt, wait for the nodes to exit
+        try {
+            probes.close();
+            history.close();
+            loss.ifPresent(PacketLoss::close);
+            sessions.values().forEach(Session::close);
+            roles.close();
+            environment.close();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.schism.harness.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.harness.bugs.BugPlans;
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.system.Settings;
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.workloads.catalog.Workloads;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the arguments of every known bug without running them. */
+class KnownBugsTest {
+    @Test
+    void namesAreUnique() {
+        assertThat(KnownBugs.all()).extracting(KnownBug::name).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @MethodSource("commandLines")
+    void argumentsAreValid(String name, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of("test"));
+        command.addAll(arguments);
+        assertThatCode(() -> Main.commandLine().parseArgs(command.toArray(new String[0])))
+                .as(name)
+                .doesNotThrowAnyException();
+        Map<String, String> settings = new HashMap<>();
+        for (int i = 0; i + 1 < arguments.size(); i++) {
+            String value = arguments.get(i + 1);
+            switch (arguments.get(i)) {
+                case "--workload" -> assertThat(Workloads.named(value).name()).isEqualTo(value);
+                case "--faults" -> FaultCatalog.standard().parse(value);
+                case "--plan" -> assertPlanIsValid(value);
+                case "--set" ->
+                    settings.put(value.substring(0, value.indexOf('=')), value.substring(value.indexOf('=') + 1));
+                default -> {}
+            }
+        }
+        String system = arguments.get(arguments.indexOf("--system") + 1);
+        if (Systems.names().contains(system)) { // .ci/outside runs the examples
+            Settings.of(Systems.named(system).settings(), settings);
+        }
+    }
+
+    @Test
+    void rejectsUnknownBuiltinPlan() {
+        assertThatThrownBy(() -> BugPlans.lines("builtin:no-such-plan"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("builtin:no-such-plan");
+        assertThat(BugPlans.lines("faults.jsonl")).isEmpty();
+    }
+
+    private static List<Object[]> commandLines() {
+        List<Object[]> commandLines = new ArrayList<>();
+        KnownBugs.all().forEach(bug -> {
+            commandLines.add(new Object[] {bug.name(), bug.reproduction()});
+            commandLines.add(new Object[] {bug.name() + ", control", bug.control()});
+        });
+        return commandLines;
+    }
+
+    private static void assertPlanIsValid(String name) {
+        ObjectMapper json = new ObjectMapper();
+        List<Map<String, Object>> lines = new ArrayList<>();
+        BugPlans.lines(name).orElseThrow().forEach(line -> {
+            try {
+                lines.add(json.readValue(line, new TypeReference<Map<String, Object>>() {}));
+            } catch (java.io.IOException e) {
+                throw new AssertionError(line, e);
+            }
+        });
+        Plan plan = Plan.fromMaps(lines);
+        assertThat(plan.faults()).isNotEmpty();
+        FaultCatalog.standard().check(plan);
+    }
+}

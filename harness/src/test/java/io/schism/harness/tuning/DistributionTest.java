@@ -1,0 +1,35 @@
+package io.schism.harness.tuning;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class DistributionTest {
+    @Test
+    void boundsMedianOfTwentySamplesByRanksSixAndFifteen() {
+        // Ranks from the sign test table for 20 samples at 95% confidence.
+        assertThat(upTo(20).interval(50)).hasToString("6 ms to 15 ms");
+    }
+
+    @Test
+    void hasNoUpperBoundForP90OfSmallSample() {
+        assertThat(upTo(20).interval(90).high()).isEmpty();
+        assertThat(upTo(20).interval(90).low()).isPresent();
+    }
+
+    @Test
+    void usesNearestRankPercentiles() {
+        Distribution distribution = upTo(10);
+
+        assertThat(List.of(distribution.median(), distribution.percentile(90), distribution.max()))
+                .containsExactly(Duration.ofMillis(5), Duration.ofMillis(9), Duration.ofMillis(10));
+    }
+
+    private static Distribution upTo(int millis) {
+        return new Distribution(
+                IntStream.rangeClosed(1, millis).mapToObj(Duration::ofMillis).toList());
+    }
+}

@@ -1,0 +1,112 @@
+package io.schism.harness.tuning;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.harness.Requires;
+import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.tuning.KeepAliveClients.Disruption;
+import io.schism.harness.tuning.KeepAliveClients.Expirations;
+import io.schism.harness.tuning.KeepAliveClients.Result;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class SessionCheckTest {
+    private static final Timeouts DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
+    private static final Conditions CONDITIONS =
+            new Conditions("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
+
+    @Test
+    void rejectsSessionTimeoutBelowPauseWithoutMeasuring() {
+        assertThat(check(2, 3).staticProblems())
+                .singleElement()
+                .asString()
+                .contains("The session timeout (2 s) is not above the pause (3 s)", "Use at least 5 s.");
+        assertThat(check(5, 3).staticProblems()).isEmpty();
+    }
+
+    @Test
+    void accountsForMinimumTtl() {
+        // Given a lease of 1 s in a cluster that grants none below 2 s
+        Duration pause = Duration.ofMillis(1500);
+
+        // Then
+        assertThat(new SessionCheck(CONDITIONS, DEFAULTS, Duration.ofSeconds(1), pause).staticProblems())
+                .isEmpty();
+        assertThat(check(2, 3).simulated(result(5, 0, 40), 1)).isZero();
+    }
+
+    @Test
+    void simulatesFractionOfExpiredSessions() {
+        // The last keep-alive is up to a third of the TTL old, so this pause expires half of the leases.
+        assertThat(check(6, 5).simulated(result(0, 40), 1)).isBetween(0.45, 0.55);
+        assertThat(check(6, 3).simulated(result(0, 40), 1)).isZero();
+        assertThat(check(6, 7).simulated(result(0, 40), 1)).isEqualTo(1);
+    }
+
+    @Test
+    void reportsInvalidOnlyWhenALeaseExpired() {
+        assertThat(check(5, 3).evaluate(result(1, 40), 1).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(check(5, 3).evaluate(result(0, 40), 1).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(check(5, 3).evaluate(result(0, 2), 1).verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void reportsInvalidWhenOnlySimulatedLeasesExpire() {
+        assertThat(check(4, 3).evaluate(result(0, 40), 1).findings())
+                .singleElement()
+                .asString()
+                .contains("(simulated)", "Use at least 5 s.");
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void expiresLeasesOnLongPauseButNotOnFailover(@TempDir Path directory) {
+        Requires.etcd();
+        try (KeepAliveClients clients = new KeepAliveClients(CONDITIONS, DEFAULTS, directory, 1)) {
+            // When the clients pause for longer than the TTL, and then only the leader fails
+            Expirations paused = measureExpirations(clients, 2, Duration.ofSeconds(4), Disruption.CLIENT_PAUSES);
+            Expirations healthy = measureExpirations(clients, 20, Duration.ZERO, Disruption.LEADER_LOST);
+
+            // Then
+            assertThat(paused.leases()).isEqualTo(paused.of());
+            assertThat(healthy.leases()).isZero();
+        }
+    }
+
+    /** Repeats the measurement until a client obtains its lease before the disruption, even on a slow machine. */
+    private static Expirations measureExpirations(
+            KeepAliveClients clients, int session, Duration pause, Disruption disruption) {
+        while (true) {
+            Result result = clients.measure(Way.KILL, Duration.ofSeconds(session), pause, Duration.ofMillis(1));
+            assertThat(result.problem()).isEmpty();
+            if (result.expired(disruption).of() > 0) {
+                return result.expired(disruption);
+            }
+        }
+    }
+
+    private static SessionCheck check(int session, int pause) {
+        return new SessionCheck(CONDITIONS, DEFAULTS, Duration.ofSeconds(session), Duration.ofSeconds(pause));
+    }
+
+    private static Result result(int expired, int leases) {
+        return result(1, expired, leases);
+    }
+
+    private static Result result(int granted, int expired, int leases) {
+        return new Result(
+                Duration.ofSeconds(granted),
+                Map.of(
+                        Disruption.CLIENT_PAUSES, new Expirations(expired, leases),
+                        Disruption.LEADER_PAUSES, new Expirations(0, leases),
+                        Disruption.LEADER_LOST, new Expirations(0, leases)),
+                Optional.empty());
+    }
+}

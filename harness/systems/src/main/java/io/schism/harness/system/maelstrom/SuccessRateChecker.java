@@ -1,0 +1,64 @@
+package io.schism.harness.system.maelstrom;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Stalls;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Checks that a minimum percentage of requests succeeded, even during faults.
+ *
+ * @param minPercent required success rate, in percent
+ * @param blockedRequests number of requests that an injected fault blocked; these are excluded from the rate
+ */
+record SuccessRateChecker(double minPercent, long blockedRequests) implements Checker {
+    @Override
+    public String name() {
+        return "success-share";
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        long succeeded = history.operations().stream()
+                .filter(operation -> operation.ofClient() && operation.type() == Operation.Type.OK)
+                .count();
+        long total = Math.max(succeeded, history.invocations() - blockedRequests - lostToStalls(history));
+        double percent = total == 0 ? 0 : 100.0 * succeeded / total;
+        boolean enough = total > 0 && succeeded * 100 >= minPercent * total;
+        return CheckResult.of(
+                name(),
+                minPercent == 0 || enough ? Verdict.VALID : total == 0 ? Verdict.UNKNOWN : Verdict.INVALID,
+                String.format(
+                        Locale.ROOT,
+                        "%.2f%% of requests succeeded (required: %s%%)%s",
+                        percent,
+                        minPercent == Math.rint(minPercent)
+                                ? Long.toString((long) minPercent)
+                                : Double.toString(minPercent),
+                        blockedRequests == 0
+                                ? ""
+                                : ", excluding " + Formats.count(blockedRequests, "request") + " blocked by faults"),
+                Map.of("succeeded", succeeded, "requests", total, "excluded", blockedRequests));
+    }
+
+    /** Counts the requests that were in flight during a harness stall and did not succeed. */
+    private static long lostToStalls(History history) {
+        Stalls stalls = Stalls.in(history);
+        return IntStream.range(0, history.size())
+                .filter(i -> history.get(i).ofClient() && history.get(i).type() == Operation.Type.INVOKE)
+                .filter(i -> history.pairOf(i) != History.NONE)
+                .filter(i -> {
+                    Operation completion = history.get(history.pairOf(i));
+                    return completion.type() != Operation.Type.OK
+                            && stalls.nanosBetween(history.get(i).time(), completion.time()) > 0;
+                })
+                .count();
+    }
+}

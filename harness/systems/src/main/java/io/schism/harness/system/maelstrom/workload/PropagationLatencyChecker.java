@@ -1,0 +1,42 @@
+package io.schism.harness.system.maelstrom.workload;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.history.History;
+import io.schism.checkers.set.SetFull;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Wraps {@link SetFull} and adds a summary of how long acknowledged elements took to reach every node. */
+record PropagationLatencyChecker(SetFull set) implements Checker {
+    @Override
+    public String name() {
+        return set.name();
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        CheckResult result = set.check(history, budget);
+        if (!(result.details().get("stableLatenciesMs") instanceof Map<?, ?> latencies) || latencies.isEmpty()) {
+            return result;
+        }
+        Map<String, @Nullable Object> details = new LinkedHashMap<>(result.details());
+        details.put(
+                "summary",
+                String.format(
+                        Locale.ROOT,
+                        "Propagation latency: p50 %.0f ms, p95 %.0f ms, max %.0f ms.",
+                        millis(latencies.get("0.5")),
+                        millis(latencies.get("0.95")),
+                        millis(latencies.get("1.0"))));
+        return new CheckResult(
+                result.checker(), result.verdict(), result.reason(), details, result.evidence(), result.parts());
+    }
+
+    private static double millis(@Nullable Object latency) {
+        return latency instanceof Number number ? number.doubleValue() : 0;
+    }
+}

@@ -1,0 +1,238 @@
+package io.schism.harness.system.ratis.store;
+
+import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.workloads.client.RequestInterpreter;
+import io.schism.workloads.client.RequestInterpreter.Keyspace;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state: keys with their values, versions and revisions. A revision is the log index of the write.
+ * Deterministic: the same requests at the same log indices produce the same state and digest on every node.
+ * Thread-safe.
+ */
+public final class KeyValueStore implements Keyspace {
+    private static final int MAX_DIGESTS = 20_000;
+    private static final int MAX_CHANGES = 200_000;
+    /** Bounds the memory of the change history, which stores a full copy of a growing list for every append. */
+    private static final int MAX_HISTORY_CHARS = 16_000_000;
+
+    private static final int MAX_CHANGES_PER_RESPONSE = 5_000;
+
+    private final TreeMap<String, Entry> entries = new TreeMap<>();
+    private final TreeMap<Long, Long> digests = new TreeMap<>();
+    /** The change history, in revision order. Old changes are compacted, and snapshots do not include it. */
+    private final List<Entry> changes = new ArrayList<>();
+
+    /** Total length of the values in the change history. */
+    private long historyChars;
+    /** Changes up to and including this index have been compacted. */
+    private long compactedIndex;
+
+    private long chainDigest;
+    private long contentDigest;
+
+    /** Applies the request at this log index. */
+    public synchronized StoreResponse apply(long index, byte[] command, StoreRequest request) {
+        StoreResponse response = RequestInterpreter.run(request, this, index);
+        chainDigest = Digest.chained(chainDigest, index, command, contentDigest);
+        digests.put(index, chainDigest);
+        if (digests.size() > MAX_DIGESTS) {
+            digests.pollFirstEntry();
+        }
+        if (changes.size() > MAX_CHANGES || historyChars > MAX_HISTORY_CHARS) {
+            compactedIndex = changes.get(changes.size() / 2).modRevision();
+            changes.removeIf(change -> change.modRevision() <= compactedIndex);
+            historyChars = changes.stream().mapToLong(KeyValueStore::length).sum();
+        }
+        return response;
+    }
+
+    /** Executes a read-only request against the current state. */
+    public synchronized StoreResponse read(StoreRequest request) {
+        if (!request.readOnly()) {
+            throw new IllegalArgumentException("write requests must go through the Raft log");
+        }
+        return RequestInterpreter.run(request, this, lastAppliedIndex());
+    }
+
+    /**
+     * Returns the changes since log index {@code from}, inclusive, up to the limit for one response.
+     *
+     * @return empty if that index has been compacted
+     */
+    public synchronized Optional<WatchResponse> changes(long from) {
+        if (from <= compactedIndex) {
+            return Optional.empty();
+        }
+        int begin = changes.size();
+        while (begin > 0 && changes.get(begin - 1).modRevision() >= from) {
+            begin--;
+        }
+        int end = changes.size();
+        long revision = lastAppliedIndex();
+        if (end - begin > MAX_CHANGES_PER_RESPONSE) {
+            end = begin + MAX_CHANGES_PER_RESPONSE;
+            revision = changes.get(end).modRevision() - 1;
+            while (changes.get(end - 1).modRevision() > revision) {
+                end--;
+            }
+        }
+        return Optional.of(new WatchResponse(revision, List.copyOf(changes.subList(begin, end))));
+    }
+
+    @Override
+    public synchronized List<Entry> range(KeyRange keys) {
+        if (keys.end() == null) {
+            Entry entry = entries.get(keys.first());
+            return entry == null ? List.of() : List.of(entry);
+        }
+        return keys.first().compareTo(keys.end()) < 0
+                ? List.copyOf(entries.subMap(keys.first(), keys.end()).values())
+                : List.of();
+    }
+
+    @Override
+    public synchronized Optional<List<Entry>> rangeAt(KeyRange keys, long index) {
+        long newest = changes.isEmpty()
+                ? compactedIndex
+                : changes.get(changes.size() - 1).modRevision();
+        if (index >= newest && index <= lastAppliedIndex()) {
+            return Optional.of(range(keys));
+        }
+        if (compactedIndex > 0) {
+            return Optional.empty();
+        }
+        TreeMap<String, Entry> found = new TreeMap<>();
+        for (Entry change : changes) {
+            if (change.modRevision() > index) {
+                break;
+            }
+            if (keys.contains(change.key())) {
+                found.put(change.key(), change);
+            }
+        }
+        found.values().removeIf(Entry::deleted);
+        return Optional.of(List.copyOf(found.values()));
+    }
+
+    /** Writes or deletes a key, and appends the change to the history. */
+    @Override
+    public synchronized void change(Entry change) {
+        store(change.key(), change.deleted() ? null : change);
+        changes.add(change);
+        historyChars += length(change);
+    }
+
+    private static int length(Entry change) {
+        return change.value() == null ? 0 : change.value().length();
+    }
+
+    /** Returns the log index of the last applied request, or 0 if there is none. */
+    public synchronized long lastAppliedIndex() {
+        return digests.isEmpty() ? 0 : digests.lastKey();
+    }
+
+    /** Returns the state digest at this log index, or empty if it is no longer retained. */
+    public synchronized Optional<Long> digestAt(long index) {
+        return Optional.ofNullable(digests.floorEntry(index)).map(Map.Entry::getValue);
+    }
+
+    /** Serializes the current state, without the change history. */
+    public synchronized void save(DataOutputStream out) throws IOException {
+        out.writeLong(chainDigest);
+        out.writeLong(lastAppliedIndex());
+        out.writeInt(entries.size());
+        for (Map.Entry<String, Entry> each : entries.entrySet()) {
+            Wire.write(out, each.getKey());
+            Wire.write(out, value(each.getValue()));
+            out.writeLong(each.getValue().version());
+            out.writeLong(each.getValue().createRevision());
+            out.writeLong(each.getValue().modRevision());
+        }
+    }
+
+    /**
+     * Replaces the state with one written by {@link #save}. Recomputes the content digest to expose a corrupt snapshot.
+     */
+    public synchronized void load(DataInputStream in) throws IOException {
+        entries.clear();
+        digests.clear();
+        changes.clear();
+        historyChars = 0;
+        contentDigest = 0;
+        chainDigest = in.readLong();
+        compactedIndex = in.readLong();
+        digests.put(compactedIndex, chainDigest);
+        int count = in.readInt();
+        for (int i = 0; i < count; i++) {
+            String key = Wire.string(in);
+            String value = Wire.string(in);
+            long version = in.readLong();
+            long created = in.readLong();
+            store(key, new Entry(key, in.readLong(), value, version, created, 0));
+        }
+    }
+
+    private void store(String key, @Nullable Entry after) {
+        Entry before = after == null ? entries.remove(key) : entries.put(key, after);
+        contentDigest -= before == null ? 0 : Digest.of(before);
+        contentDigest += after == null ? 0 : Digest.of(after);
+    }
+
+    private static String value(Entry entry) {
+        return Objects.requireNonNull(entry.value(), "value");
+    }
+
+    /** 64-bit digests: FNV-1a followed by the SplitMix64 finalizer. Detects divergence, but is not cryptographic. */
+    private static final class Digest {
+        private static final long OFFSET = 0xcbf29ce484222325L;
+        private static final long PRIME = 0x100000001b3L;
+
+        private Digest() {}
+
+        /** Returns the digest of one entry. Entry digests are summed, so the total is independent of order. */
+        static long of(Entry entry) {
+            long hash = bytes(OFFSET, entry.key().getBytes(StandardCharsets.UTF_8));
+            hash = bytes(number(hash, entry.key().length()), value(entry).getBytes(StandardCharsets.UTF_8));
+            return mix(number(number(number(hash, entry.version()), entry.createRevision()), entry.modRevision()));
+        }
+
+        /** Extends the digest chain with a command and the content digest after applying it. */
+        static long chained(long before, long index, byte[] command, long contentDigest) {
+            return mix(number(bytes(number(number(OFFSET, before), index), command), contentDigest));
+        }
+
+        private static long bytes(long hash, byte[] bytes) {
+            long result = hash;
+            for (byte each : bytes) {
+                result = (result ^ (each & 0xff)) * PRIME;
+            }
+            return result;
+        }
+
+        private static long number(long hash, long number) {
+            return mix(hash ^ number) * PRIME;
+        }
+
+        private static long mix(long value) {
+            long z = value;
+            z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
+            z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
+            return z ^ (z >>> 31);
+        }
+    }
+}

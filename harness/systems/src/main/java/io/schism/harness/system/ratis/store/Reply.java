@@ -1,0 +1,38 @@
+package io.schism.harness.system.ratis.store;
+
+import io.schism.workloads.client.StoreException.Kind;
+import java.util.List;
+
+/** A response from a node. */
+public sealed interface Reply {
+    /**
+     * The result of a {@link Request.Ask}.
+     *
+     * @param json the serialized {@link io.schism.checkers.replay.StoreResponse#json}; parsing it requires the request
+     */
+    record Result(String json) implements Reply {}
+
+    /**
+     * The result of a successful admin request.
+     *
+     * @param index the resulting log index, or 0 if not applicable
+     */
+    record Done(long index) implements Reply {}
+
+    /** The node's state, serialized by {@link KeyValueStore#save}. The receiver owns the array. */
+    @SuppressWarnings("ArrayRecordComponent") // only sent, never compared
+    record StateDump(byte[] state) implements Reply {}
+
+    /** The names of the members in the node's current configuration. */
+    record MemberList(List<String> members) implements Reply {
+        public MemberList {
+            members = List.copyOf(members);
+        }
+    }
+
+    /** The node's status. */
+    record Status(NodeReport report) implements Reply {}
+
+    /** An error. The kind indicates whether the request may still take effect. */
+    record Failure(Kind kind, String message) implements Reply {}
+}

@@ -1,0 +1,25 @@
+package io.schism.nemesis;
+
+/**
+ * Signals that a fault's precondition does not hold, for example because the cluster rejected a membership change or
+ * has no snapshot to corrupt. Nothing was changed, and the fault is skipped with this message as the reason.
+ */
+public final class FaultSkippedException extends FaultException {
+    public FaultSkippedException(FaultException rejection) {
+        super(String.valueOf(rejection.getMessage()), rejection);
+    }
+
+    /**
+     * Returns the exception to throw for an injection that the cluster refused. The fault counts as skipped only if its
+     * rollback succeeded; otherwise the change may still take effect, and the failure is returned as it is.
+     *
+     * @see FaultException#rollBack
+     */
+    public static FaultException ifRolledBack(FaultException rejection) {
+        return rejection.getSuppressed().length == 0 ? new FaultSkippedException(rejection) : rejection;
+    }
+
+    public FaultSkippedException(String message) {
+        super(message);
+    }
+}

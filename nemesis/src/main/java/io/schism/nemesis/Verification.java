@@ -1,0 +1,31 @@
+package io.schism.nemesis;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The result of verifying a fault. Immutable.
+ *
+ * @param verified whether the measurement shows the fault's effect; an unverified fault is treated as not having
+ *     happened
+ * @param idle whether the fault is certainly active but had no activity to affect; it then tested nothing, which is not
+ *     an error
+ * @param message a description of the measurement: {@code "18,204 bytes blocked on 12 links"}
+ * @param measurements the measured values by name, as JSON-compatible values
+ */
+public record Verification(boolean verified, boolean idle, String message, Map<String, Object> measurements) {
+    /**
+     * Measurement key of a power failure: the nanoseconds between blocking fsync on all targets and the verification.
+     */
+    public static final String UNSYNCED_FOR = "unsyncedNanos";
+
+    /** Creates the result for a fault that is not idle. */
+    public Verification(boolean verified, String message, Map<String, Object> measurements) {
+        this(verified, false, message, measurements);
+    }
+
+    public Verification {
+        measurements = Collections.unmodifiableMap(new LinkedHashMap<>(measurements));
+    }
+}

@@ -1,0 +1,188 @@
+package io.schism.nemesis.run;
+
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.target.Control;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A targeted fault scenario: a sequence of faults that provokes a condition under which replicated systems tend to
+ * fail. No scenario is specific to one bug or system. The timings assume an election timeout of 1 s; {@link ScenarioScheduler}
+ * extends the hold times if a scenario misses its condition.
+ */
+public enum FaultScenario {
+    /**
+     * Isolates the leader so that the others elect a new one. Their earlier responses are delayed, and reach the stale
+     * leader before it learns of the new term.
+     */
+    ISOLATED_LEADER(
+            Coverage.STALE_LEADER_READ,
+            Step.delayLeaderInbound(0, 3500, 3000).optional(),
+            new Step(400, 2500, "partition", "leader", Map.of())),
+
+    /**
+     * Pauses the leader after the same partitions as {@link #KILLED_LEADER}. It resumes with requests and timers from
+     * an old term, and stays isolated briefly so that it cannot learn of the new one.
+     */
+    PAUSED_LEADER(
+            Coverage.STALE_LEADER,
+            new Step(0, 3400, "partition", "one-link", Map.of()).optional(),
+            new Step(200, 3200, "partition", "leader-drop-outbound", Map.of()).optional(),
+            new Step(400, 3000, "partition", "leader", Map.of()).optional(),
+            new Step(400, 2500, "pause", "leader", Map.of()),
+            Step.slowLinks(700, 1700).optional()),
+
+    /**
+     * Cuts one follower off from the leader's last commits; that follower can still be the first candidate. Then drops
+     * the leader's outbound traffic and kills it, so it dies with unannounced commits and unreplicated entries. Slow
+     * links give clients time to query the new leader before it has committed anything.
+     */
+    KILLED_LEADER(
+            Coverage.WRITE_IN_FLIGHT,
+            new Step(0, 2300, "partition", "one-link", Map.of()).optional(),
+            new Step(200, 2100, "partition", "leader-drop-outbound", Map.of()).optional(),
+            new Step(400, 1900, "kill", "leader", Map.of()),
+            Step.slowLinks(700, 1900).optional()),
+
+    /**
+     * Isolates one node while clients still query it. Resetting its connections discards the queued messages, so it may
+     * need a snapshot to catch up.
+     */
+    NODE_LEFT_BEHIND(
+            Coverage.SNAPSHOT_INSTALLED,
+            new Step(0, 4000, "partition", "one", Map.of()),
+            new Step(3700, 0, "reset", "all", Map.of()).optional()),
+
+    /**
+     * Blocks the leader's fsync while its timers keep running. A short partition forces an election, and fsync stays
+     * blocked for over 2 s more.
+     */
+    STALLED_LEADER(
+            Coverage.DISK_FAULT,
+            new Step(0, 4600, "disk", "slow-fsync", Map.of("target", "leader", "delay", "4600ms")),
+            new Step(400, 1500, "partition", "leader", Map.of()).optional()),
+
+    /**
+     * Gradually delays the leader's inbound traffic, then drops its outbound traffic. Delayed responses keep arriving,
+     * so it considers itself leader for seconds after it was replaced.
+     */
+    STALE_LEADER(
+            Coverage.STALE_LEADER_READ,
+            Step.delayLeaderInbound(0, 11_500, 800),
+            Step.delayLeaderInbound(900, 10_600, 800),
+            Step.delayLeaderInbound(1800, 9700, 800),
+            Step.delayLeaderInbound(2700, 8800, 800),
+            Step.delayLeaderInbound(3600, 7900, 800),
+            Step.delayLeaderInbound(4500, 7000, 800),
+            new Step(6700, 4800, "partition", "leader-drop-outbound", Map.of())),
+
+    /**
+     * Delays a follower's fsync, so that it is still writing entries when their leader is replaced. With five nodes, it
+     * is partitioned together with that leader.
+     */
+    SLOW_FOLLOWER(
+            Coverage.DISK_FAULT,
+            new Step(0, 6000, "disk", "slow-fsync", Map.of("target", "follower", "delay", "4s")),
+            new Step(400, 2500, "partition", "leader-in-minority", Map.of())),
+
+    /** Cuts power under full load. fsync is blocked first, so any write acknowledged before its fsync is lost. */
+    POWER_FAILURE(Coverage.WRITE_BEFORE_POWER_FAILURE, new Step(0, 300, "power", "all", Map.of())),
+
+    /**
+     * Kills all nodes, losing all in-memory state. Used only if {@link #POWER_FAILURE}, which also does that, is
+     * unsupported.
+     */
+    ALL_KILLED(Coverage.FULL_CLUSTER_STOP, new Step(0, 300, "kill", "all", Map.of()));
+
+    private final Coverage coverage;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of and Map.of
+    private final List<Step> steps;
+
+    FaultScenario(Coverage coverage, Step... steps) {
+        this.coverage = coverage;
+        this.steps = List.of(steps);
+    }
+
+    /** Returns the coverage item that this scenario is meant to produce. */
+    public Coverage coverage() {
+        return coverage;
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    /** Returns whether the scenario restarts the whole cluster, which can take the rest of the run. */
+    boolean stopsAll() {
+        return this == POWER_FAILURE || this == ALL_KILLED;
+    }
+
+    /** Returns whether the scenario restarts at least one node. */
+    boolean kills() {
+        return stopsAll() || this == KILLED_LEADER;
+    }
+
+    /** Returns whether the scenario is too long for the first round, which must fit into 30 s. */
+    boolean slow() {
+        return this == STALE_LEADER || this == SLOW_FOLLOWER;
+    }
+
+    /** Returns the labels of the faults that any scenario uses. */
+    public static Set<String> faults() {
+        return Stream.of(values())
+                .flatMap(scenario -> scenario.steps.stream())
+                .map(step -> FaultLabel.of(step.fault, step.variant))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the controls that any scenario needs. */
+    public static Set<Control<?>> needs(FaultCatalog catalog) {
+        return Stream.of(values())
+                .flatMap(scenario -> scenario.steps.stream())
+                .flatMap(step -> catalog.variant(step.fault, step.variant).needs().stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * One fault of a scenario.
+     *
+     * @param afterMillis the start time, relative to the scenario's first fault
+     * @param required false if the step only widens the vulnerable window and can be skipped where unsupported
+     */
+    record Step(
+            int afterMillis,
+            int holdMillis,
+            String fault,
+            String variant,
+            Map<String, String> parameters,
+            boolean required) {
+        Step(int afterMillis, int holdMillis, String fault, String variant, Map<String, String> parameters) {
+            this(afterMillis, holdMillis, fault, variant, parameters, true);
+        }
+
+        /** Returns a step that delays the leader's inbound peer traffic. Overlapping delays add up. */
+        static Step delayLeaderInbound(int afterMillis, int holdMillis, int delayMillis) {
+            return new Step(
+                    afterMillis,
+                    holdMillis,
+                    "packet",
+                    "delay",
+                    Map.of("target", "leader", "delay", delayMillis + "ms", "jitter", "0ms", "links", "peers-in"));
+        }
+
+        /** Returns a step that delays the traffic between all nodes. */
+        static Step slowLinks(int afterMillis, int holdMillis) {
+            return new Step(afterMillis, holdMillis, "packet", "delay", Map.of("target", "all", "delay", "50ms"));
+        }
+
+        Step optional() {
+            return new Step(afterMillis, holdMillis, fault, variant, parameters, false);
+        }
+    }
+}

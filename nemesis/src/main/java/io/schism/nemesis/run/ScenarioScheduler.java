@@ -1,0 +1,203 @@
+package io.schism.nemesis.run;
+
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.AvailableFaults;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.PlannedFault;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules targeted faults during a run. Each round runs every {@link FaultScenario} once, in a seeded random order. From the
+ * second round on, slow scenarios are included, and scenarios whose condition has not yet occurred run first with
+ * longer hold times. After a near miss, the scenario is repeated immediately with longer hold times, at most once per
+ * round. Not thread-safe.
+ */
+public final class ScenarioScheduler {
+    /** The value of {@code --faults} that selects targeted faults. */
+    public static final String ID = "targeted";
+
+    /** The number of rounds that use coverage feedback. Computing it gets slower as the history grows. */
+    private static final int COUNTED_ROUNDS = 4;
+
+    private static final Duration QUIET = Duration.ofSeconds(2);
+    private static final Duration ROUND = Duration.ofSeconds(28);
+
+    /** Time reserved at the end of the run for the full-cluster stop. The final reads reveal any lost writes. */
+    private static final Duration FINAL_SCENARIO_RESERVE = Duration.ofSeconds(2);
+
+    /** Maximum wait for a restarting node. Without the wait, the next scenario would break the quorum. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Maximum wait for a lagging node. On a busy machine, it finishes catching up during the next scenario. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(1200);
+
+    private final Map<FaultScenario, List<FaultScenario.Step>> supported = new EnumMap<>(FaultScenario.class);
+    private final List<AvailableFaults.SkippedVariant> skipped = new ArrayList<>();
+    private final Map<FaultScenario, Integer> misses = new EnumMap<>(FaultScenario.class);
+    private final Deque<FaultScenario> round = new ArrayDeque<>();
+    private final Duration quiet;
+    private final Duration timeLimit;
+    private final Random random;
+    private int rounds;
+    private int faults;
+    private boolean repeated;
+
+    /** The previous scenario, which started at {@link #lastStart}. */
+    private @Nullable FaultScenario last;
+
+    private Duration lastStart = Duration.ZERO;
+
+    /** Feedback from the run's history so far. Called on a nemesis thread. */
+    public interface Feedback {
+        /** Returns the coverage items that the run can observe but that have not occurred yet. */
+        Set<Coverage> missing();
+
+        /** Returns whether, since the given run time, a node has responded while its data could have been stale. */
+        boolean nearMissSince(Duration time);
+    }
+
+    /** Determines which scenarios the controls support. The nodes need not be running yet. */
+    public ScenarioScheduler(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed) {
+        // The first values of Random barely differ for adjacent seeds, so scramble the seed.
+        random = new Random(new SplittableRandom(seed).nextLong());
+        quiet = Collections.min(List.of(QUIET, timeLimit.dividedBy(10)));
+        this.timeLimit = timeLimit;
+        for (FaultScenario scenario : FaultScenario.values()) {
+            List<FaultScenario.Step> steps = new ArrayList<>();
+            for (FaultScenario.Step step : scenario.steps()) {
+                Optional<String> unsupportedReason =
+                        catalog.variant(step.fault(), step.variant()).unsupportedReason(controls);
+                if (unsupportedReason.isEmpty()) {
+                    steps.add(step);
+                } else if (step.required()) {
+                    skipped.add(
+                            new AvailableFaults.SkippedVariant(step.fault(), step.variant(), unsupportedReason.get()));
+                }
+            }
+            if (steps.containsAll(scenario.steps().stream()
+                    .filter(FaultScenario.Step::required)
+                    .toList())) {
+                supported.put(scenario, steps);
+            }
+        }
+        if (supported.containsKey(FaultScenario.POWER_FAILURE)) {
+            supported.remove(FaultScenario.ALL_KILLED);
+        }
+    }
+
+    /** Describes the unsupported fault families, one line per reason. */
+    public List<String> describeSkipped() {
+        return new AvailableFaults(List.of(), skipped).describeSkipped();
+    }
+
+    /** Returns the earliest start time of a fault, relative to the start of the run. */
+    Duration startTime() {
+        return quiet;
+    }
+
+    /**
+     * Returns the deadline for recovering from the scenario that just ended, leaving time for the full-cluster stop.
+     */
+    Duration recoveryDeadline(Duration now) {
+        return Collections.min(
+                List.of(now.plus(last != null && last.kills() ? RESTART_TIMEOUT : CATCH_UP_TIMEOUT), deadline(false)));
+    }
+
+    /**
+     * Returns the deadline for a scenario to end. Reserves time for the full-cluster stop even if other scenarios ran
+     * late.
+     */
+    private Duration deadline(boolean stopsAll) {
+        if (!fitsWholeRound()) {
+            return timeLimit.minus(quiet);
+        }
+        return stopsAll ? timeLimit : timeLimit.minus(FINAL_SCENARIO_RESERVE);
+    }
+
+    private boolean fitsWholeRound() {
+        return timeLimit.compareTo(ROUND) >= 0;
+    }
+
+    /**
+     * Returns the faults of the next scenario that fits into the remaining time, or an empty plan if none does.
+     *
+     * @param clock supplies the time since the start of the run
+     */
+    Plan next(Supplier<Duration> clock, Feedback feedback) {
+        if (last != null && !repeated && rounds <= COUNTED_ROUNDS && feedback.nearMissSince(lastStart)) {
+            repeated = true;
+            misses.merge(last, 1, Integer::sum);
+            round.addFirst(last);
+        }
+        if (round.isEmpty()) {
+            beginRound(rounds > 0 && rounds < COUNTED_ROUNDS ? feedback.missing() : Set.of());
+        }
+        while (!round.isEmpty()) {
+            FaultScenario scenario = round.remove();
+            Duration now = clock.get();
+            Plan plan = plan(scenario, now);
+            boolean stopsTwice = scenario.stopsAll() && scenario == last && supported.size() > 1;
+            if (!stopsTwice && plan.end().compareTo(deadline(scenario.stopsAll())) <= 0) {
+                last = scenario;
+                lastStart = now;
+                faults += plan.faults().size();
+                return plan;
+            }
+        }
+        return Plan.NONE;
+    }
+
+    private void beginRound(Set<Coverage> missing) {
+        rounds++;
+        repeated = false;
+        List<FaultScenario> scenarios = new ArrayList<>(supported.keySet());
+        scenarios.removeIf(scenario -> scenario.slow() && rounds == 1);
+        Collections.shuffle(scenarios, random);
+        scenarios.sort(Comparator.comparing((FaultScenario scenario) -> !missing.contains(scenario.coverage()))
+                .thenComparing(scenario -> !(scenario.slow() && rounds == 2))
+                .thenComparing(FaultScenario::stopsAll)
+                // A short run fits only a few scenarios, so start with the one that finds the most bugs.
+                .thenComparing(scenario -> scenario != FaultScenario.ISOLATED_LEADER || fitsWholeRound())
+                // Restarts can be slow, so kill the leader late, except in short runs, which would then never reach the
+                // kill.
+                .thenComparing(scenario -> scenario == FaultScenario.KILLED_LEADER && fitsWholeRound()));
+        scenarios.stream()
+                .filter(scenario -> missing.contains(scenario.coverage()) && !scenario.slow())
+                .forEach(scenario -> misses.merge(scenario, 1, Integer::sum));
+        round.addAll(scenarios);
+    }
+
+    private Plan plan(FaultScenario scenario, Duration now) {
+        List<PlannedFault> planned = new ArrayList<>();
+        // All steps share a seed, so that those that target a follower choose the same one.
+        long seed = random.nextLong();
+        for (FaultScenario.Step step : supported.getOrDefault(scenario, List.of())) {
+            planned.add(new PlannedFault(
+                    faults + planned.size() + 1,
+                    Duration.ofMillis(now.toMillis() + step.afterMillis()),
+                    Duration.ofMillis(step.holdMillis()).multipliedBy(1L + misses.getOrDefault(scenario, 0)),
+                    step.fault(),
+                    step.variant(),
+                    seed,
+                    new TreeMap<>(step.parameters())));
+        }
+        return new Plan(planned);
+    }
+}

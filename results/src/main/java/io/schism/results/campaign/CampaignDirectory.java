@@ -1,0 +1,202 @@
+package io.schism.results.campaign;
+
+import io.schism.results.store.AtomicFile;
+import io.schism.results.store.JsonLines;
+import io.schism.results.store.RunStoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The directory of one campaign, such as {@code RUNS/night/2026-12-17/}. It holds {@code night.jsonl} (one line per
+ * run), the runs and the reports. All paths in it are relative, so it can be moved or archived. Only one process may
+ * use it at a time.
+ */
+public final class CampaignDirectory {
+    private static final String CAMPAIGNS_DIRECTORY = "night";
+    /** The hour before which a campaign belongs to the previous day. */
+    private static final int NOON = 12;
+
+    private final Path path;
+
+    private CampaignDirectory(Path path) {
+        this.path = path;
+    }
+
+    /** Returns the directory of the campaign that began on this day. It is created on the first write. */
+    public static CampaignDirectory of(Path runs, LocalDate day) {
+        return new CampaignDirectory(runs.toAbsolutePath()
+                .normalize()
+                .resolve(CAMPAIGNS_DIRECTORY)
+                .resolve(Objects.requireNonNull(day, "day").toString()));
+    }
+
+    /** Returns the directory of a further campaign on the same day: {@code 2026-12-17-2}. */
+    public CampaignDirectory another(int number) {
+        return new CampaignDirectory(path.resolveSibling(path.getFileName() + "-" + number));
+    }
+
+    /** Opens an arbitrarily named directory that holds a campaign or a part of one. */
+    public static CampaignDirectory at(Path directory) {
+        return new CampaignDirectory(directory.toAbsolutePath().normalize());
+    }
+
+    /** Returns the campaign day of an instant. Times before noon belong to the previous day. */
+    public static LocalDate dayOf(Instant moment) {
+        return LocalDateTime.ofInstant(moment, ZoneId.systemDefault())
+                .minusHours(NOON)
+                .toLocalDate();
+    }
+
+    /**
+     * Returns the day of the campaign that these parts belong to.
+     *
+     * @throws IllegalArgumentException if a part has no runs, or the parts belong to different campaigns
+     */
+    public static LocalDate dayOf(List<Path> parts) {
+        Map<LocalDate, Path> days = new LinkedHashMap<>();
+        for (Path part : parts) {
+            Instant began = at(part).runs().stream()
+                    .map(CampaignRun::started)
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            part + " contains no campaign runs; pass the directory that contains night.jsonl"));
+            days.putIfAbsent(dayOf(began), part);
+        }
+        if (days.size() > 1) {
+            throw new IllegalArgumentException("cannot merge parts of different campaigns: "
+                    + days.entrySet().stream()
+                            .map(campaign -> campaign.getValue() + " of " + campaign.getKey())
+                            .collect(Collectors.joining(", ")));
+        }
+        return days.keySet().iterator().next();
+    }
+
+    /** Returns all campaigns before this one, newest first. */
+    public List<CampaignDirectory> earlier() {
+        return in(Objects.requireNonNull(path.getParent())).stream()
+                .filter(campaign -> campaign.day().compareTo(day()) < 0)
+                .toList();
+    }
+
+    /** Returns all campaigns in a runs directory, newest first. */
+    public static List<CampaignDirectory> all(Path runs) {
+        return in(runs.resolve(CAMPAIGNS_DIRECTORY));
+    }
+
+    private static List<CampaignDirectory> in(Path campaigns) {
+        if (!Files.isDirectory(campaigns)) {
+            return List.of();
+        }
+        try (Stream<Path> directories = Files.list(campaigns)) {
+            return directories
+                    .filter(directory -> Files.isRegularFile(directory.resolve("night.jsonl")))
+                    .sorted(Comparator.reverseOrder())
+                    .map(CampaignDirectory::new)
+                    .toList();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot list the campaigns in", campaigns, e);
+        }
+    }
+
+    /** Returns the directory's path. */
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the day on which the campaign began. */
+    public String day() {
+        return String.valueOf(path.getFileName());
+    }
+
+    /** An exclusive lock on the campaign. It is released on close or when the process exits. */
+    public static final class Lock implements AutoCloseable {
+        private final FileChannel file;
+
+        private Lock(FileChannel file) {
+            this.file = file;
+        }
+
+        @Override
+        public void close() {
+            try {
+                file.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /**
+     * Locks the directory for this process.
+     *
+     * @throws RunStoreException if it is already locked
+     */
+    public Lock lock() {
+        Path file = path.resolve(".lock");
+        try {
+            Files.createDirectories(path);
+            FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (tryLock(channel)) {
+                return new Lock(channel);
+            }
+            channel.close();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot lock", file, e);
+        }
+        throw new RunStoreException("another campaign is running in " + path
+                + "; wait for it to finish, or choose another directory with --runs");
+    }
+
+    private static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException here) {
+            return false; // another thread of this process holds the lock
+        }
+    }
+
+    /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
+    public List<CampaignRun> runs() {
+        return JsonLines.read(path.resolve("night.jsonl"), CampaignRun.class);
+    }
+
+    /** Appends a run to {@code night.jsonl}. */
+    public void add(CampaignRun run) {
+        JsonLines.add(path.resolve("night.jsonl"), run);
+    }
+
+    /** Writes a file in this directory atomically. */
+    public void write(String name, String content) {
+        try {
+            Files.createDirectories(path);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot create", path, e);
+        }
+        AtomicFile.write(path.resolve(name), content);
+    }
+
+    /** Writes the HTML report and the files for CI and monitoring. */
+    public void write(CampaignReport report) {
+        write("night.html", report.html());
+        write("summary.md", CampaignExports.markdown(report));
+        write("junit.xml", CampaignExports.junit(report));
+        write("trend.jsonl", report.comparisons().lines());
+        write("metrics.prom", CampaignExports.prometheus(report));
+    }
+}

@@ -1,0 +1,217 @@
+package io.schism.results.campaign;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.schedule.Aliases;
+import io.schism.results.cluster.CoverageChecker;
+import io.schism.results.metrics.AvailabilityMetrics;
+import io.schism.results.metrics.StatisticsMetrics;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a campaign: a line of {@code night.jsonl}. Immutable.
+ *
+ * @param number its 1-based number in the campaign's plan; 0 for a canary
+ * @param target the target, that is, system and environment: {@code etcd 3.4.23, local}
+ * @param workload the workload name
+ * @param faults the requested faults, in {@code --faults} syntax
+ * @param arguments the command line that repeats the run, starting at the subcommand
+ * @param started the start time
+ * @param milliseconds the duration, including setup and checking
+ * @param verdict the verdict, or null if the run ended without one
+ * @param reason the reason for the verdict, or the error
+ * @param anomaly the checker and anomaly ({@code replay: stale-read}) or the exceeded limit ({@code limit: p99}); empty
+ *     if there is neither
+ * @param directory the run directory, relative to the campaign's; empty if there is none
+ * @param metrics the metrics to compare across campaigns; see {@link #metrics(CheckResult)}
+ * @param verifiedFaults the requested faults that were verified
+ * @param explanation the cause of the violation, as far as it is known
+ */
+public record CampaignRun(
+        int number,
+        @JsonProperty("target") String target,
+        String workload,
+        List<String> faults,
+        List<String> arguments,
+        Instant started,
+        @JsonProperty("durationMs") long milliseconds,
+
+        @JsonSerialize(nullsUsing = MissingVerdictSerializer.class)
+        @JsonDeserialize(converter = VerdictConverter.class)
+        @Nullable Verdict verdict,
+
+        String reason,
+        String anomaly,
+        String directory,
+        @JsonProperty("metrics") Map<String, Double> metrics,
+        @JsonProperty("verifiedFaults") List<String> verifiedFaults,
+        Explanation explanation) {
+    /**
+     * The explanation of a violation.
+     *
+     * @param cause a description of the cause; empty if unknown
+     * @param bug the id of the matching known bug, as in {@code ./schism bugs}; otherwise empty
+     * @param reason the reason that the failure matches this bug
+     * @param workaround the workaround for the bug
+     */
+    public record Explanation(
+            String cause,
+            String bug,
+            @JsonProperty("reason") String reason,
+            @JsonProperty("workaround") String workaround) {
+        public static final Explanation NONE = new Explanation("", "", "", "");
+    }
+
+    /** The stored value for a missing verdict. */
+    private static final String FAILED = "failed";
+
+    /** Successful operations per second. */
+    static final String RATE = "okPerSecond";
+    /** The median latency, in milliseconds. */
+    public static final String P50 = "p50Ms";
+    /** The p99 latency, in milliseconds. */
+    public static final String P99 = "p99Ms";
+    /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
+    public static final String OUTAGE = "outageMs";
+    /** The fraction of calls unaffected by any fault that no node served; absent if there were too few such calls. */
+    public static final String ERRORS = "errorsWithoutFault";
+    /** Prefix of the metrics that count a coverage item; its id follows. */
+    private static final String COVERAGE = "coverage.";
+    /** The prefix used by campaigns written before coverage items had ids. */
+    private static final String LEGACY_COVERAGE = "exposed to ";
+
+    public CampaignRun {
+        target = Aliases.campaignTarget(target);
+        faults = faults.stream().map(Aliases::faults).toList();
+        arguments = Aliases.commandLine(arguments);
+        Objects.requireNonNull(started, "started");
+        metrics = Map.copyOf(metrics);
+        verifiedFaults = verifiedFaults.stream().map(Aliases::faults).toList();
+        Objects.requireNonNull(explanation, "explanation");
+    }
+
+    /** Returns a copy with another target and directory, for merging campaigns. */
+    public CampaignRun at(String otherTarget, String otherDirectory) {
+        return new CampaignRun(
+                number,
+                otherTarget,
+                workload,
+                faults,
+                arguments,
+                started,
+                milliseconds,
+                verdict,
+                reason,
+                anomaly,
+                otherDirectory,
+                metrics,
+                verifiedFaults,
+                explanation);
+    }
+
+    public Duration duration() {
+        return Duration.ofMillis(milliseconds);
+    }
+
+    /** Returns whether this is a canary: a run with a seeded bug, which verifies that the campaign can detect bugs. */
+    public boolean canary() {
+        return number == 0;
+    }
+
+    /** Returns whether the run violated a guarantee or exceeded a limit. False for a canary. */
+    public boolean hasFailure() {
+        return !anomaly.isEmpty() && !canary();
+    }
+
+    /** Extracts the metrics to compare across campaigns from a run's result. */
+    public static Map<String, Double> metrics(@Nullable CheckResult result) {
+        Map<String, Double> metrics = new HashMap<>();
+        StatisticsMetrics.in(result).ifPresent(counted -> {
+            put(metrics, RATE, counted.okPerSecond());
+            put(metrics, P50, counted.p50());
+            put(metrics, P99, counted.p99());
+        });
+        AvailabilityMetrics.in(result).ifPresent(measured -> {
+            put(metrics, OUTAGE, measured.longestGapWithMajority());
+            put(metrics, ERRORS, measured.errorsWithoutFault());
+        });
+        CoverageChecker.counts(result)
+                .forEach((item, times) ->
+                        put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
+        return metrics;
+    }
+
+    /** Returns the coverage item that a metric counts, or empty if it is another kind of metric. */
+    static Optional<Coverage> coverage(String metric) {
+        return Stream.of(COVERAGE, LEGACY_COVERAGE)
+                .filter(metric::startsWith)
+                .findFirst()
+                .flatMap(prefix -> Coverage.fromKey(metric.substring(prefix.length())));
+    }
+
+    private static void put(Map<String, Double> metrics, String name, @Nullable Double value) {
+        if (value != null) {
+            metrics.put(name, value);
+        }
+    }
+
+    /**
+     * Returns the verdict's id, or {@code failed} if there is none. A canary is expected to be invalid, so it reports
+     * {@code found} or {@code missed}.
+     */
+    public String status() {
+        if (canary() && verdict == Verdict.INVALID) {
+            return "found";
+        }
+        if (canary() && verdict == Verdict.VALID) {
+            return "missed";
+        }
+        return verdict == null ? FAILED : verdict.id();
+    }
+
+    /** Returns the reason for the verdict or, for a canary, what its result means for the campaign. */
+    public String outcome() {
+        return switch (status()) {
+            case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
+            case "missed" -> "no stale read was detected; the canary runs up to four times";
+            default -> reason;
+        };
+    }
+
+    private static final class MissingVerdictSerializer extends JsonSerializer<Object> {
+        @Override
+        public void serialize(Object none, JsonGenerator generator, SerializerProvider provider) throws IOException {
+            generator.writeString(FAILED);
+        }
+    }
+
+    private static final class VerdictConverter extends StdConverter<String, @Nullable Verdict> {
+        @Override
+        public @Nullable Verdict convert(String status) {
+            return status.equals(FAILED) ? null : Verdict.valueOf(status.toUpperCase(Locale.ROOT));
+        }
+    }
+
+    /** Returns the key that groups equivalent failures: target, checker, anomaly and known bug. */
+    public String kind() {
+        return target + ", " + anomaly + (explanation.bug().isEmpty() ? "" : ", " + explanation.bug());
+    }
+}

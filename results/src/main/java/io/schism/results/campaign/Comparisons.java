@@ -1,0 +1,189 @@
+package io.schism.results.campaign;
+
+import io.schism.checkers.Formats;
+import io.schism.results.campaign.EarlierCampaigns.Campaign;
+import io.schism.results.store.Json;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.commons.statistics.distribution.TDistribution;
+
+/**
+ * Compares a campaign's metrics with earlier campaigns, per workload and target. Campaigns vary with the machine and
+ * its load, so a change is reported only if the current median lies outside the Student's t prediction interval of the
+ * earlier medians. The test uses logarithms, because these metrics vary multiplicatively. Immutable.
+ */
+final class Comparisons {
+    private static final int MAX_CAMPAIGNS = 20;
+    private static final int MIN_CAMPAIGNS = 3;
+    private static final int MIN_RUNS = 3;
+    private static final double SIGNIFICANCE_LEVEL = 0.05;
+    private static final double MIN_RELATIVE_CHANGE = 0.1;
+
+    private final String day;
+    private final List<CampaignRun> current;
+    private final List<Campaign> before;
+
+    /** A metric that is compared across campaigns. */
+    enum Metric {
+        RATE(CampaignRun.RATE, "throughput", "ok_per_second", 1),
+        P99(CampaignRun.P99, "p99 latency", "p99_seconds", 0.001),
+        OUTAGE(CampaignRun.OUTAGE, "longest unavailability", "longest_outage_seconds", 0.001);
+
+        private final String key;
+        private final String label;
+        private final String metric;
+        private final double factor;
+
+        /**
+         * Defines a metric.
+         *
+         * @param key its key in {@link CampaignRun#metrics()}
+         * @param metric its Prometheus name, including the unit
+         * @param factor the factor that converts a value to that unit
+         */
+        Metric(String key, String label, String metric, double factor) {
+            this.key = key;
+            this.label = label;
+            this.metric = metric;
+            this.factor = factor;
+        }
+
+        private String format(double value) {
+            return this == RATE ? Formats.rate(value) : Formats.millis(value);
+        }
+
+        private double[] of(List<CampaignRun> runs) {
+            return runs.stream()
+                    .mapToDouble(run -> run.metrics().getOrDefault(key, Double.NaN))
+                    .filter(figure -> !Double.isNaN(figure))
+                    .toArray();
+        }
+    }
+
+    /** The current and earlier medians of one metric for one workload and target. */
+    private record Comparison(String subject, Metric figure, double now, double[] before) {
+        boolean changed(int comparisons) {
+            double from = median(before);
+            return Math.abs(now - from) >= MIN_RELATIVE_CHANGE * Math.max(from, now)
+                    && pValue(now, before) * comparisons < SIGNIFICANCE_LEVEL;
+        }
+
+        String describe() {
+            double from = median(before);
+            return subject + ": " + figure.label + (now > from ? " rose from " : " fell from ") + figure.format(from)
+                    + " to " + figure.format(now) + "; in " + before.length + " earlier campaigns it ranged from "
+                    + figure.format(Arrays.stream(before).min().orElseThrow()) + " to "
+                    + figure.format(Arrays.stream(before).max().orElseThrow());
+        }
+    }
+
+    Comparisons(String day, List<CampaignRun> current, EarlierCampaigns earlier) {
+        this.day = day;
+        this.current = List.copyOf(current);
+        List<Campaign> nights = earlier.campaigns();
+        this.before = nights.subList(Math.max(0, nights.size() - MAX_CAMPAIGNS), nights.size());
+    }
+
+    /** Describes each significant change. */
+    List<String> changes() {
+        List<Map<String, List<CampaignRun>>> nights =
+                before.stream().map(night -> grouped(night.runs())).toList();
+        List<Comparison> comparisons = new ArrayList<>();
+        grouped(current).forEach((subject, runs) -> {
+            for (Metric figure : Metric.values()) {
+                double[] earlier = nights.stream()
+                        .map(night -> figure.of(night.getOrDefault(subject, List.of())))
+                        .filter(values -> values.length >= MIN_RUNS)
+                        .mapToDouble(Comparisons::median)
+                        .toArray();
+                double[] now = figure.of(runs);
+                if (earlier.length >= MIN_CAMPAIGNS && now.length >= MIN_RUNS) {
+                    comparisons.add(new Comparison(subject, figure, median(now), earlier));
+                }
+            }
+        });
+        return comparisons.stream()
+                .filter(comparison -> comparison.changed(comparisons.size()))
+                .map(Comparison::describe)
+                .toList();
+    }
+
+    /** A median of the current campaign, for export to Prometheus. */
+    record Median(String target, String workload, String figure, double value) {}
+
+    /** Returns the medians of the current campaign. */
+    List<Median> medians() {
+        List<Median> medians = new ArrayList<>();
+        for (List<CampaignRun> group : grouped(current).values()) {
+            for (Metric figure : Metric.values()) {
+                double[] values = figure.of(group);
+                if (values.length > 0) {
+                    CampaignRun any = group.get(0);
+                    medians.add(
+                            new Median(any.target(), any.workload(), figure.metric, figure.factor * median(values)));
+                }
+            }
+        }
+        return medians;
+    }
+
+    /** Returns {@code trend.jsonl}: one line of medians per campaign, target and workload, oldest first. */
+    String lines() {
+        StringBuilder lines = new StringBuilder();
+        before.forEach(night -> lines(night.day(), night.runs(), lines));
+        lines(day, current, lines);
+        return lines.toString();
+    }
+
+    private static void lines(String day, List<CampaignRun> runs, StringBuilder lines) {
+        grouped(runs).values().forEach(group -> {
+            Map<String, Object> line = new LinkedHashMap<>();
+            line.put("night", day);
+            line.put("place", group.get(0).target());
+            line.put("workload", group.get(0).workload());
+            line.put("runs", group.size());
+            line.put("broke", group.stream().filter(CampaignRun::hasFailure).count());
+            for (Metric figure : Metric.values()) {
+                double[] values = figure.of(group);
+                if (values.length > 0) {
+                    line.put(figure.key, median(values));
+                }
+            }
+            lines.append(Json.line(line)).append('\n');
+        });
+    }
+
+    private static Map<String, List<CampaignRun>> grouped(List<CampaignRun> runs) {
+        return runs.stream()
+                .filter(run -> !run.canary())
+                .collect(Collectors.groupingBy(
+                        run -> run.workload() + " on " + run.target(), TreeMap::new, Collectors.toList()));
+    }
+
+    static double median(double[] values) {
+        double[] sorted = values.clone();
+        Arrays.sort(sorted);
+        int middle = sorted.length / 2;
+        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+    }
+
+    /**
+     * Returns the two-sided p-value that the value comes from the same distribution as the others. Needs at least two
+     * others.
+     */
+    static double pValue(double value, double[] others) {
+        double[] logs = Arrays.stream(others).map(Math::log1p).toArray();
+        double mean = Arrays.stream(logs).average().orElseThrow();
+        double squares =
+                Arrays.stream(logs).map(log -> (log - mean) * (log - mean)).sum();
+        int degreesOfFreedom = logs.length - 1;
+        double deviation = Math.sqrt(squares / degreesOfFreedom * (1 + 1.0 / logs.length));
+        double distance = Math.abs(Math.log1p(value) - mean);
+        return distance == 0 ? 1 : 2 * TDistribution.of(degreesOfFreedom).survivalProbability(distance / deviation);
+    }
+}

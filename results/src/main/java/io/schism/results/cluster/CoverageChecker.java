@@ -1,0 +1,128 @@
+package io.schism.results.cluster;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.nemesis.Coverage;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the {@link Coverage} of a run. Its own verdict is always valid. The details map each {@link Coverage#id()}
+ * to a count, or to null if the run cannot observe that item.
+ *
+ * @param info the run's parameters
+ * @param faults the faults of the run
+ * @param roles the role changes; empty if unknown
+ * @param snapshots the number of snapshots that nodes installed, or null if unknown
+ */
+public record CoverageChecker(
+        RunInfo info,
+        List<FaultWindow> faults,
+        List<RoleChange> roles,
+        @Nullable Long snapshots) implements Checker {
+    private static final String NAME = "coverage";
+    /** The number of items that a summary lists by name. */
+    private static final int MAX_LISTED = 3;
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        Map<Coverage, @Nullable Long> counts = count(history);
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        counts.forEach((item, count) -> details.put(item.id(), count));
+        return CheckResult.of(NAME, Verdict.VALID, describe(counts), details);
+    }
+
+    private Map<Coverage, @Nullable Long> count(History history) {
+        return new CoverageCounter(new RunRecord(info, history, faults, null, List.of(), roles), snapshots).counts();
+    }
+
+    /** Returns the items that the run can observe but that have not occurred. The run may still be in progress. */
+    public Set<Coverage> uncovered(History history) {
+        return count(history).entrySet().stream()
+                .filter(counts -> Long.valueOf(0).equals(counts.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /** Describes the coverage in the result of a whole run; empty if the result has none. */
+    public static Optional<String> in(@Nullable CheckResult run) {
+        return counts(run).isEmpty() ? Optional.empty() : Optional.of(describe(counts(run)));
+    }
+
+    /**
+     * Returns the coverage in the result of a whole run, in the order of {@link Coverage}. An item that the run could
+     * not observe maps to null. Accepts legacy keys and ignores unknown ones.
+     */
+    public static Map<Coverage, @Nullable Long> counts(@Nullable CheckResult run) {
+        Map<Coverage, @Nullable Long> counts = new EnumMap<>(Coverage.class);
+        for (CheckResult part : run == null ? List.<CheckResult>of() : run.parts()) {
+            if (part.checker().equals(NAME)) {
+                part.details()
+                        .forEach((key, count) -> Coverage.fromKey(key)
+                                .ifPresent(item ->
+                                        counts.put(item, count instanceof Number n ? (Long) n.longValue() : null)));
+            }
+        }
+        return counts;
+    }
+
+    /** Returns the items that did not occur and those that cannot be observed, as up to two phrases. */
+    public static List<String> gaps(Map<Coverage, @Nullable Long> counts) {
+        List<String> missed = new ArrayList<>();
+        List<String> unobservable = new ArrayList<>();
+        counts.forEach((item, count) -> {
+            if (count == null) {
+                unobservable.add(item.label());
+            } else if (count == 0) {
+                missed.add(item.label());
+            }
+        });
+        List<String> phrases = new ArrayList<>();
+        if (!missed.isEmpty()) {
+            phrases.add("not covered: " + abbreviate(missed));
+        }
+        if (!unobservable.isEmpty()) {
+            phrases.add("not observable: " + abbreviate(unobservable));
+        }
+        return phrases;
+    }
+
+    private static String describe(Map<Coverage, @Nullable Long> counts) {
+        List<String> covered = new ArrayList<>();
+        counts.forEach((item, count) -> {
+            if (count != null && count > 0) {
+                covered.add(Formats.count(count) + " " + item.label(count));
+            }
+        });
+        List<String> phrases = new ArrayList<>(gaps(counts));
+        phrases.add(0, covered.isEmpty() ? "none" : abbreviate(covered));
+        return String.join("; ", phrases);
+    }
+
+    private static String abbreviate(List<String> labels) {
+        int left = labels.size() - MAX_LISTED;
+        return left <= 1
+                ? String.join(", ", labels)
+                : String.join(", ", labels.subList(0, MAX_LISTED)) + " and " + left + " more";
+    }
+}

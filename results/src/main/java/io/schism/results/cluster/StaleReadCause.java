@@ -1,0 +1,199 @@
+package io.schism.results.cluster;
+
+import io.schism.checkers.history.Operation;
+import io.schism.nemesis.target.Link;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange.Role;
+import io.schism.results.cluster.Diagram.Span;
+import io.schism.results.cluster.Roles.LeaderInterval;
+import io.schism.results.metrics.RecordedCall;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Explains why a read returned stale data. */
+final class StaleReadCause {
+    /** The read modes in which a node serves reads from local state. */
+    private static final Set<String> LOCAL_READ_MODES = Set.of("serializable", "stale");
+
+    private final CauseContext context;
+    private final RecordedCall offending;
+
+    StaleReadCause(CauseContext context) {
+        this.context = context;
+        this.offending = context.violation().offending();
+    }
+
+    /**
+     * Detects a read served by a stale leader. Its state held everything committed in its term, so the missing write
+     * must have been committed under a later leader.
+     */
+    Optional<Cause> staleLeader() {
+        String asked = context.nodeOf(offending);
+        long begun = offending.invocation().time();
+        long respondedAt = Violation.end(offending);
+        if (!context.violation().isStaleRead() || asked.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<LeaderInterval> old = servingLeader(asked, begun, respondedAt);
+        Optional<LeaderInterval> next = old.flatMap(interval -> context.roles().successorOf(interval.span()))
+                .filter(interval -> interval.span().from()
+                        < Math.min(respondedAt, old.get().span().to()));
+        boolean writtenBefore = context.violation().newestWrite().isPresent()
+                && next.isPresent()
+                && Violation.end(context.violation().newestWrite().get())
+                        < next.get().span().from();
+        if (old.isEmpty() || next.isEmpty() || writtenBefore) {
+            return Optional.empty();
+        }
+        String node = old.get().node();
+        Span interval = old.get().span();
+        LeaderInterval later = next.get();
+        Optional<Cause> separation = separation(node, later);
+        return Optional.of(new Cause(
+                separation.map(cause -> cause.description() + ", ").orElse("") + later.node() + " led term "
+                        + later.span().term() + " from "
+                        + CauseContext.formatTime(later.span().from()) + ", "
+                        + (!node.equals(asked)
+                                ? asked(node, interval)
+                                : interval.to() < respondedAt
+                                        ? node + " still believed that it led term " + interval.term()
+                                                + " when the read was sent at " + CauseContext.formatTime(begun)
+                                        : describeStaleReads(old.get(), later))
+                        + ".",
+                separation.map(Cause::from).orElse(later.span().from())));
+    }
+
+    private String describeStaleReads(LeaderInterval old, LeaderInterval later) {
+        long respondedAt = Violation.end(offending);
+        List<Long> reads = context.calls(offending.invocation().f())
+                .filter(call -> context.nodeOf(call).equals(old.node()) && call.outcome() == Operation.Type.OK)
+                .filter(call -> call.invocation().time() >= later.span().from()
+                        && Violation.end(call) <= old.span().to())
+                .map(Violation::end)
+                .toList();
+        return old.node()
+                + (reads.size() > 1 ? " still served reads" : " served the read")
+                + " as leader of term " + old.span().term()
+                + (reads.size() > 1
+                        ? " until " + CauseContext.formatTime(reads.stream().reduce(respondedAt, Math::max))
+                        : " at " + CauseContext.formatTime(respondedAt));
+    }
+
+    /**
+     * Describes a read through a follower, which forwards default reads to its leader and consults it for all others.
+     */
+    private String asked(String leader, Span interval) {
+        String read =
+                context.nodeOf(offending) + " served the read at " + CauseContext.formatTime(Violation.end(offending));
+        return context.setting("read").equals("default")
+                ? read + " with the response from " + leader + ", the leader of term " + interval.term()
+                : read + " after consulting " + leader + ", which still believed that it led term " + interval.term();
+    }
+
+    /** Returns the leader behind the response: the called node, or the leader that it followed throughout the call. */
+    private Optional<LeaderInterval> servingLeader(String asked, long begun, long respondedAt) {
+        return context.roles()
+                .leaderSpan(asked, begun, respondedAt)
+                .map(span -> new LeaderInterval(asked, span))
+                .or(() -> context.roles().of(asked).stream()
+                        .filter(span -> !LOCAL_READ_MODES.contains(context.setting("read")))
+                        .filter(span ->
+                                span.role() == Role.FOLLOWER && span.from() <= begun && span.to() >= respondedAt)
+                        .flatMap(span -> context.roles().leaderIntervals().stream()
+                                .filter(interval -> interval.span().term() == span.term()
+                                        && interval.span().from() <= begun
+                                        && interval.span().to() >= respondedAt))
+                        .findFirst())
+                // The node was leader when the read was sent, but stepped down before it responded. Its successor would
+                // have returned current data.
+                .or(() -> context.roles()
+                        .leaderSpan(asked, begun, begun)
+                        .filter(span -> context.roles()
+                                .successorOf(span)
+                                .filter(next -> next.span().from() < begun)
+                                .isPresent())
+                        .map(span -> new LeaderInterval(asked, span)));
+    }
+
+    /** Returns the fault that separated the old leader from its successor at the time of the election. */
+    private Optional<Cause> separation(String old, LeaderInterval later) {
+        long election = later.span().from();
+        Link heartbeats = new Link(old, later.node());
+        Link responses = new Link(later.node(), old);
+        Optional<Cause> both = context.activeFaults(election)
+                .filter(fault -> fault.cut().contains(heartbeats) && fault.cut().contains(responses))
+                .findFirst()
+                .map(fault -> new Cause(
+                        old + " was partitioned" + from(old, fault) + " at "
+                                + CauseContext.formatTime(CauseContext.begun(fault)),
+                        CauseContext.begun(fault)));
+        Optional<Cause> oneWay = context.activeFaults(election)
+                .filter(fault -> fault.cut().contains(heartbeats))
+                .findFirst()
+                .map(fault -> new Cause(
+                        later.node() + " received nothing from " + old + " since "
+                                + CauseContext.formatTime(CauseContext.begun(fault)),
+                        CauseContext.begun(fault)));
+        return both.or(() -> paused(old, election)).or(() -> oneWay);
+    }
+
+    /** Lists the nodes that this node was partitioned from; empty if that is all of them. */
+    private String from(String node, FaultWindow fault) {
+        List<String> others = context.run().info().nodes().stream()
+                .filter(other -> !other.equals(node)
+                        && fault.cut().contains(new Link(node, other))
+                        && fault.cut().contains(new Link(other, node)))
+                .toList();
+        return others.size() == context.run().info().nodes().size() - 1
+                ? ""
+                : " from " + CauseContext.joinNames(others);
+    }
+
+    /** Detects a read that the read mode allowed any node to serve from local state. */
+    Optional<Cause> localRead() {
+        String node = context.nodeOf(offending);
+        if (!context.violation().isStaleRead()
+                || node.isEmpty()
+                || !LOCAL_READ_MODES.contains(context.setting("read"))) {
+            return Optional.empty();
+        }
+        long respondedAt = Violation.end(offending);
+        long missed = context.violation()
+                .newestWrite()
+                .map(Violation::end)
+                .orElse(offending.invocation().time());
+        Optional<Cause> partition = context.activeFaults(missed)
+                .filter(fault -> context.run().info().nodes().stream()
+                        .allMatch(other -> other.equals(node) || fault.cut().contains(new Link(other, node))))
+                .findFirst()
+                .map(fault -> fault.healed() == null || fault.healed() > respondedAt
+                        ? new Cause(
+                                node + " was partitioned at " + CauseContext.formatTime(CauseContext.begun(fault)),
+                                CauseContext.begun(fault))
+                        : during(node, "partitioned", fault));
+        Optional<Cause> before = partition.or(() -> paused(node, missed));
+        return Optional.of(new Cause(
+                before.map(cause -> cause.description() + " and then").orElse(node) + " served the read at "
+                        + CauseContext.formatTime(respondedAt)
+                        + " from stale local state: " + context.setting("read")
+                        + " reads do not consult a quorum.",
+                before.map(Cause::from).orElse(offending.invocation().time())));
+    }
+
+    private Optional<Cause> paused(String node, long moment) {
+        return context.activeFaults(moment)
+                .filter(fault -> fault.down().contains(node) && Roles.pauses(fault) && fault.healed() != null)
+                .findFirst()
+                .map(fault -> during(node, "paused", fault));
+    }
+
+    private static Cause during(String node, String what, FaultWindow fault) {
+        long healed = Objects.requireNonNull(fault.healed());
+        return new Cause(
+                node + " was " + what + " from " + CauseContext.formatTime(CauseContext.begun(fault)) + " to "
+                        + CauseContext.formatTime(healed),
+                CauseContext.begun(fault));
+    }
+}

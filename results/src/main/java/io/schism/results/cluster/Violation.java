@@ -1,0 +1,156 @@
+package io.schism.results.cluster;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.results.RunRecord;
+import io.schism.results.metrics.RecordedCall;
+import io.schism.results.timeline.EvidenceCalls;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A violation that a checker found, with the calls involved.
+ *
+ * @param title the anomaly's id
+ * @param calls the calls involved, in invocation order
+ * @param offending the offending call, whose response is inconsistent with the others
+ * @param details the checker's details
+ */
+record Violation(
+        String title, List<RecordedCall> calls, RecordedCall offending, Map<String, @Nullable Object> details) {
+    /** Returns the first violation that involves any calls. */
+    static Optional<Violation> of(RunRecord run) {
+        return all(run).stream().flatMap(Optional::stream).findFirst();
+    }
+
+    /**
+     * Returns all violations. An element is empty if its evidence has no calls, or if an invalid result has no
+     * evidence.
+     */
+    static List<Optional<Violation>> all(RunRecord run) {
+        List<Optional<Violation>> all = new ArrayList<>();
+        if (run.result() != null) {
+            add(run.result(), run, all);
+        }
+        return all;
+    }
+
+    private static void add(CheckResult result, RunRecord run, List<Optional<Violation>> all) {
+        if (result.verdict() != Verdict.INVALID) {
+            return;
+        }
+        int before = all.size();
+        for (Evidence evidence : result.evidence()) {
+            List<RecordedCall> calls = EvidenceCalls.core(
+                    EvidenceCalls.of(evidence.operations(), run.history()),
+                    EvidenceCalls.transactions(evidence.details()));
+            all.add(
+                    calls.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(new Violation(
+                                    evidence.title(),
+                                    calls,
+                                    offending(calls, evidence.details()),
+                                    evidence.details())));
+        }
+        result.parts().forEach(part -> add(part, run, all));
+        if (all.size() == before) {
+            all.add(Optional.empty());
+        }
+    }
+
+    /** Returns the call that the checker identifies by history index or revision, or else the last successful call. */
+    private static RecordedCall offending(List<RecordedCall> calls, Map<String, @Nullable Object> details) {
+        for (RecordedCall call : calls) {
+            if (call.completion() != null) {
+                boolean failing = details.get("failing") instanceof Number line
+                        && line.longValue() == call.completion().index();
+                boolean revision = details.get("revision") instanceof Number at
+                        && revision(call) == at.longValue()
+                        && reads(call.invocation());
+                if (failing || revision) {
+                    return call;
+                }
+            }
+        }
+        // A failed call has no effect, so it cannot be the offending one.
+        return calls.stream()
+                .filter(call -> call.outcome() == Operation.Type.OK)
+                .max(Comparator.comparingLong(Violation::end))
+                .orElse(calls.get(calls.size() - 1));
+    }
+
+    private static boolean reads(Operation invocation) {
+        try {
+            return !invocation.f().equals("changes")
+                    && StoreRequest.of(invocation.f(), invocation.value()).readOnly();
+        } catch (IllegalArgumentException other) {
+            return false; // not a store request
+        }
+    }
+
+    /** Returns a call's completion time, or its invocation time if it never completed. */
+    static long end(RecordedCall call) {
+        return call.completion() == null
+                ? call.invocation().time()
+                : call.completion().time();
+    }
+
+    /** Returns whether the offending call read a state that was overwritten before the call was invoked. */
+    boolean isStaleRead() {
+        if (title.equals("stale-read") || title.equals("stale")) {
+            return true;
+        }
+        if (List.of("rw", "realtime").equals(details.get("steps"))) {
+            return offending.invocation().value() instanceof List<?> request
+                    && request.stream().allMatch(step -> step instanceof List<?> parts && "r".equals(parts.get(0)));
+        }
+        boolean reads = Set.of("read", "get").contains(offending.invocation().f());
+        if (reads && details.containsKey("replacedBy")) {
+            return true;
+        }
+        if (!reads
+                || offending.completion() == null
+                || !(details.get("paths") instanceof List<?> paths)
+                || paths.isEmpty()
+                || !(paths.get(0) instanceof List<?> steps)
+                || steps.isEmpty()) {
+            return false;
+        }
+        Set<@Nullable Object> older = new LinkedHashSet<>();
+        older.add(details.get("initial"));
+        for (Object step : steps.subList(0, steps.size() - 1)) {
+            older.add(step instanceof Map<?, ?> state ? state.get("state") : null);
+        }
+        return older.contains(offending.completion().value());
+    }
+
+    /** Returns the last write that was acknowledged before the offending call began, but that its response misses. */
+    Optional<RecordedCall> newestWrite() {
+        return calls.stream()
+                .filter(call -> call.outcome() == Operation.Type.OK
+                        && Violation.end(call) <= offending.invocation().time())
+                .filter(call -> Set.of("add", "write", "cas", "put", "delete", "txn")
+                        .contains(call.invocation().f()))
+                .filter(call -> revision(call) == 0 || revision(call) > revision(offending))
+                .max(Comparator.comparingLong(Violation::end));
+    }
+
+    /** Returns the revision in a call's response, or 0 if there is none. */
+    private static long revision(RecordedCall call) {
+        return call.completion() != null
+                        && call.completion().value() instanceof Map<?, ?> response
+                        && response.get("at") instanceof Number at
+                ? at.longValue()
+                : 0;
+    }
+}

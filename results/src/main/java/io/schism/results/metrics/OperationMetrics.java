@@ -1,0 +1,103 @@
+package io.schism.results.metrics;
+
+import io.schism.checkers.history.OperationKind;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Outcome counts and latencies for one operation. Latencies are in nanoseconds and cover only {@code ok} calls; they
+ * are 0 if there are none, and for bookkeeping operations. Immutable.
+ *
+ * @param f the operation name, such as {@code read}
+ * @param ok the number of successful calls
+ * @param preconditionFailed the number of calls that failed a precondition
+ * @param unavailable the number of calls that failed because no node was available
+ * @param info the number of indeterminate calls
+ * @param p50 the median latency
+ * @param p95 the 95th percentile latency
+ * @param p99 the 99th percentile latency
+ * @param max the maximum latency
+ */
+public record OperationMetrics(
+        String f,
+        long ok,
+        long preconditionFailed,
+        long unavailable,
+        long info,
+        long p50,
+        long p95,
+        long p99,
+        long max) {
+    private static final String ALL = "all reads and writes";
+
+    private static final int DIGITS = 3;
+
+    /**
+     * Returns one entry per operation name, in order of appearance. The last entry is the total of all reads and
+     * writes; it is not repeated if there is only one name.
+     */
+    static List<OperationMetrics> of(List<RecordedCall> calls) {
+        Map<String, Count> counts = new LinkedHashMap<>();
+        Count all = new Count();
+        for (RecordedCall call : calls) {
+            counts.computeIfAbsent(call.invocation().f(), f -> new Count()).add(call);
+            if (call.kind() != OperationKind.BOOKKEEPING) {
+                all.add(call);
+            }
+        }
+        List<OperationMetrics> metrics = new ArrayList<>();
+        counts.forEach((f, count) -> metrics.add(count.metrics(f)));
+        OperationMetrics total = all.metrics(ALL);
+        if (metrics.size() != 1 || total.total() == 0) {
+            metrics.add(total);
+        }
+        return metrics;
+    }
+
+    /** Returns the total of one kind of operation, named by its id. */
+    static OperationMetrics of(OperationKind kind, List<RecordedCall> calls) {
+        Count count = new Count();
+        calls.stream().filter(call -> call.kind() == kind).forEach(count::add);
+        return count.metrics(kind.id());
+    }
+
+    /** Returns the total number of calls. */
+    public long total() {
+        return ok + preconditionFailed + unavailable + info;
+    }
+
+    private static final class Count {
+        private final Histogram latencies = new Histogram(DIGITS);
+        private final Map<RecordedCall.Ending, Long> endings = new EnumMap<>(RecordedCall.Ending.class);
+
+        void add(RecordedCall call) {
+            endings.merge(call.ending(), 1L, Long::sum);
+            if (call.ending() == RecordedCall.Ending.OK
+                    && call.latency() >= 0
+                    && call.kind() != OperationKind.BOOKKEEPING) {
+                latencies.recordValue(call.latency());
+            }
+        }
+
+        private long count(RecordedCall.Ending ending) {
+            return endings.getOrDefault(ending, 0L);
+        }
+
+        OperationMetrics metrics(String f) {
+            return new OperationMetrics(
+                    f,
+                    count(RecordedCall.Ending.OK),
+                    count(RecordedCall.Ending.PRECONDITION_FAILED),
+                    count(RecordedCall.Ending.UNAVAILABLE),
+                    count(RecordedCall.Ending.INDETERMINATE),
+                    latencies.getValueAtPercentile(50),
+                    latencies.getValueAtPercentile(95),
+                    latencies.getValueAtPercentile(99),
+                    latencies.getMaxValue());
+        }
+    }
+}

@@ -1,0 +1,386 @@
+package io.schism.results.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Operation.Type;
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.target.Link;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.RoleChange.Role;
+import io.schism.results.RunInfo;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests each coverage rule on a run that meets it and on one that narrowly misses it. Processes 0, 1 and 2 use n1, n2
+ * and n3.
+ */
+class CoverageCheckerTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final RunInfo INFO =
+            new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+    private static final List<Link> TO_N3 = List.of(new Link("n1", "n3"), new Link("n2", "n3"));
+
+    private final List<Operation> operations = new ArrayList<>();
+    private final List<FaultWindow> faults = new ArrayList<>();
+    private final List<RoleChange> roles = new ArrayList<>();
+    private @Nullable Long snapshots;
+
+    /** Makes n3 the leader until 12 s, and n1 the leader from 10 s. */
+    private void createStaleLeader() {
+        roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
+        roles.add(new RoleChange("n1", nanos(10), nanos(10), Role.LEADER, 3));
+        roles.add(new RoleChange("n3", nanos(12), nanos(12), Role.FOLLOWER, 3));
+    }
+
+    @Test
+    void countsReadsAtStaleLeader() {
+        createStaleLeader();
+        call(2, 11, 11.1, "read", Type.OK);
+        call(2, 8, 9, "read", Type.OK); // before the new election
+        call(0, 11, 11.1, "read", Type.OK); // at the new leader
+        call(2, 13, 13.1, "read", Type.OK); // after it stepped down
+
+        assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
+        assertThat(times(Coverage.STALE_LEADER)).isEqualTo(1);
+        assertThat(times(Coverage.LEADER_CHANGE)).isEqualTo(1);
+    }
+
+    @Test
+    void countsReadsOfAPausedLeaderOnlyWhenItWokeUpInTime() {
+        createStaleLeader();
+        faults.add(fault("pause", 5, 12, List.of("n3"), List.of()));
+        call(2, 10.5, 11, "read", Type.FAIL); // timed out before the leader resumed
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
+
+        call(2, 11.5, 12.1, "read", Type.OK);
+        assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
+    }
+
+    /** The unverified kill took from 9 s to 13 s, so the old leader may have been dead during the election. */
+    @Test
+    void countsNoReadOfALeaderThatMayHaveBeenDead() {
+        createStaleLeader();
+        call(2, 11, 11.1, "read", Type.FAIL);
+        faults.add(new FaultWindow(
+                1, "kill", "", "", NODES, null, nanos(13), null, false, "", "", 4000.0, List.of("n3"), List.of()));
+
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
+        assertThat(times(Coverage.STALE_LEADER)).isZero();
+    }
+
+    @Test
+    void ignoresReadsThatCannotReachStaleLeader() {
+        createStaleLeader();
+        faults.add(fault("partition", 5, 14, List.of(), List.of(new Link("clients", "n3"))));
+        call(2, 11, 11.1, "read", Type.FAIL);
+
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
+    }
+
+    @Test
+    void countsWritesInFlightAtAChangeOfLeader() {
+        createStaleLeader();
+        call(0, 9.9, 10.1, "write", Type.INFO);
+        call(0, 9.9, 10.1, "read", Type.OK);
+        call(1, 10.1, 10.2, "put", Type.OK);
+
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isEqualTo(1);
+        assertThat(times(Coverage.INDETERMINATE_WRITE)).isEqualTo(1);
+    }
+
+    @Test
+    void countsReadsAtANodeThatCannotKnowTheNewestWrite() {
+        faults.add(fault("partition", 5, 9, List.of(), TO_N3));
+        call(2, 5.1, 5.2, "read", Type.OK); // nothing was written yet
+        call(0, 6, 6.1, "write", Type.OK);
+        call(1, 7, 7.1, "read", Type.OK); // this node is not partitioned
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isZero();
+
+        call(2, 7, 7.1, "read", Type.FAIL);
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isEqualTo(1);
+
+        faults.set(0, fault("partition", 5, 9, List.of(), TO_N3.subList(0, 1)));
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isZero();
+    }
+
+    @Test
+    void reportsNearMissWhenPartitionedNodeServesRead() {
+        faults.add(fault("partition", 5, 9, List.of(), TO_N3));
+        call(2, 4.9, 5.1, "read", Type.OK); // may have reached a quorum before the partition
+        call(2, 6, 8.9, "read", Type.OK); // the partition may have ended
+        call(2, 6, 7, "read", Type.FAIL);
+        call(2, 6, 6.1, "get", Type.OK, Map.of("serializable", true));
+        call(1, 6, 6.1, "read", Type.OK); // this node has a majority
+        assertThat(NearMisses.since(0, INFO, faults, history())).isFalse();
+
+        call(2, 6, 6.1, "read", Type.OK);
+        assertThat(NearMisses.since(0, INFO, faults, history())).isTrue();
+        assertThat(NearMisses.since(nanos(10), INFO, faults, history())).isFalse();
+
+        faults.set(0, fault("partition", 5, 9, List.of(), TO_N3.subList(0, 1)));
+        assertThat(NearMisses.since(0, INFO, faults, history())).isFalse();
+    }
+
+    @Test
+    void countsWritesJustBeforePowerFailure() {
+        call(0, 3, 3.1, "write", Type.OK); // long before
+        call(0, 4.8, 4.9, "write", Type.OK);
+        call(0, 4.9, 5.4, "write", Type.INFO); // not acknowledged
+        faults.add(fault("kill", 5, 6, NODES, List.of()));
+        assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isZero();
+
+        faults.add(fault("power", 5, 6, NODES, List.of()));
+        assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isEqualTo(1);
+    }
+
+    @Test
+    void countsLeasesThatALaterLeaderRenewed() {
+        createStaleLeader();
+        lease("grant", 1, 1);
+        lease("renew", 9, 1);
+        lease("grant", 11, 2);
+        lease("renew", 12, 2);
+        assertThat(times(Coverage.LEASE_ACROSS_LEADERS)).isZero();
+
+        lease("renew", 11, 1);
+        lease("renew", 12, 1);
+        assertThat(times(Coverage.LEASE_ACROSS_LEADERS)).isEqualTo(1);
+    }
+
+    @Test
+    void countsResumedWatches() {
+        changes(1, Type.OK);
+        changes(2, Type.OK);
+        assertThat(times(Coverage.WATCH_RESUMED)).isZero();
+
+        changes(3, Type.FAIL);
+        changes(4, Type.FAIL);
+        changes(5, Type.OK);
+        changes(6, Type.OK);
+        assertThat(times(Coverage.WATCH_RESUMED)).isEqualTo(1);
+    }
+
+    @Test
+    void countsResponsesJustAfterRestart() {
+        faults.add(fault("kill", 5, 9, List.of("n2"), List.of()));
+        call(1, 9.1, 9.5, "read", Type.OK);
+        call(1, 11, 11.1, "read", Type.OK);
+        call(0, 9.1, 9.5, "read", Type.OK);
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isEqualTo(1);
+
+        faults.set(0, fault("pause", 5, 9, List.of("n2"), List.of()));
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isZero();
+        assertThat(times(Coverage.RESPONSE_AFTER_PAUSE)).isEqualTo(1);
+    }
+
+    @Test
+    void countsQuorumLossAndFullClusterStop() {
+        faults.add(fault("kill", 5, 9, List.of("n1"), List.of()));
+        call(0, 7, 7.1, "write", Type.FAIL);
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isZero();
+
+        faults.add(fault("kill", 6, 8, List.of("n2"), List.of()));
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isEqualTo(1);
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isZero();
+
+        faults.add(fault("power", 7.5, 8, List.of("n3"), List.of()));
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isEqualTo(1);
+    }
+
+    @Test
+    void countsOnlyVerifiedFaults() {
+        for (String family : List.of("membership", "clock", "disk", "packet", "wipe", "upgrade", "restore")) {
+            faults.add(fault(family, 5, 9, List.of(), List.of()));
+        }
+        Map<String, @Nullable Object> counted = check().details();
+        assertThat(counted)
+                .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 1L)
+                .containsEntry(Coverage.CLOCK_FAULT.id(), 1L)
+                .containsEntry(Coverage.DISK_FAULT.id(), 1L)
+                .containsEntry(Coverage.PACKET_FAULT.id(), 1L)
+                .containsEntry(Coverage.NODE_WIPED.id(), 1L)
+                .containsEntry(Coverage.VERSION_CHANGE.id(), 1L)
+                .containsEntry(Coverage.SNAPSHOT_RESTORE.id(), 1L);
+
+        faults.replaceAll(fault -> new FaultWindow(
+                1, fault.fault(), "", "", List.of(), null, 5L, 9L, false, "", "", null, List.of(), List.of()));
+        assertThat(check().details())
+                .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 0L)
+                .containsEntry(Coverage.CLOCK_FAULT.id(), 0L);
+    }
+
+    @Test
+    void distinguishesUnobservableFromUncovered() {
+        assertThat(check().reason())
+                .contains("not observable: reads at a stale leader")
+                .contains("snapshots");
+
+        snapshots = 0L;
+        createStaleLeader();
+        assertThat(check().reason())
+                .startsWith("1 leader change, 1 stale leader; not covered: reads at a stale leader")
+                .doesNotContain("not observable");
+    }
+
+    @Test
+    void countsOnlyWritesThatWereOpenWhenTheLeaderDied() {
+        roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
+        faults.add(fault("kill", 8, 12, List.of("n3"), List.of()));
+        roles.add(new RoleChange("n1", nanos(10), nanos(10), Role.LEADER, 3));
+        call(0, 7.9, 9, "write", Type.INFO);
+        call(0, 8.5, 8.6, "write", Type.INFO); // invoked during the election
+        call(2, 7.9, 8.1, "write", Type.FAIL);
+        error("not-sent: connection refused");
+
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isEqualTo(1);
+    }
+
+    @Test
+    void reelectionOfTheSameNodeIsNoLeaderChange() {
+        roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
+        roles.add(new RoleChange("n3", nanos(5), nanos(5), Role.FOLLOWER, 2));
+        roles.add(new RoleChange("n3", nanos(6), nanos(6), Role.LEADER, 3));
+
+        assertThat(times(Coverage.LEADER_CHANGE)).isZero();
+    }
+
+    @Test
+    void hungDiskIsNeitherARestartNorAStop() {
+        createStaleLeader();
+        faults.add(new FaultWindow(
+                1, "disk", "hung", "", NODES, null, nanos(3), nanos(13), true, "", "", null, NODES, List.of()));
+        call(0, 2.9, 3.1, "write", Type.INFO);
+        call(0, 7, 7.1, "write", Type.INFO);
+        call(2, 13.1, 13.2, "read", Type.OK);
+
+        assertThat(times(Coverage.DISK_FAULT)).isEqualTo(1);
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isZero();
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isZero();
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isZero();
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isZero();
+    }
+
+    @Test
+    void restartFaultStartsItsNodesWhenItBegins() {
+        faults.add(fault("restart", 5, 9, NODES, List.of()));
+        call(0, 5.1, 5.2, "write", Type.OK);
+        call(0, 5.3, 5.4, "changes", Type.OK); // an empty poll is not a response
+        call(0, 9.1, 9.2, "read", Type.OK);
+        call(0, 9.3, 9.4, "read", Type.OK);
+
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isEqualTo(1);
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isZero();
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isEqualTo(1);
+    }
+
+    @Test
+    void overlappingFaultsCountEachEventOnce() {
+        faults.add(fault("partition", 5, 9, List.of(), TO_N3));
+        faults.add(fault("partition", 5.5, 9, List.of(), TO_N3));
+        call(0, 6, 6.1, "write", Type.OK);
+        call(2, 7, 7.1, "read", Type.FAIL);
+        call(0, 19.8, 19.9, "write", Type.OK);
+        faults.add(fault("power", 20, 22, NODES, List.of()));
+        faults.add(fault("power", 20.5, 22, NODES, List.of()));
+
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isEqualTo(1);
+        assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isEqualTo(1);
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isEqualTo(1);
+    }
+
+    @Test
+    void ignoresReadsThatWereSerializableOrNeverSent() {
+        createStaleLeader();
+        call(2, 11, 11.1, "get", Type.OK, Map.of("serializable", true));
+        call(2, 11, 11.1, "get", Type.FAIL);
+        error("not-sent: connection refused");
+
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
+    }
+
+    @Test
+    void watchThatStartsAnewAfterACompactionWasNotResumed() {
+        changes(1, Type.OK);
+        changes(2, Type.FAIL);
+        error("compacted: revisions before 9 are unavailable");
+        changes(3, Type.OK);
+
+        assertThat(times(Coverage.WATCH_RESUMED)).isZero();
+    }
+
+    @Test
+    void storesIdsAndReadsLegacyKeys() {
+        assertThat(check().details()).containsKey("stale-leader-read").hasSize(Coverage.values().length);
+
+        CheckResult legacy = CheckResult.of("coverage", Verdict.VALID, "", Map.of("changes of leader", 4L));
+        assertThat(CoverageChecker.in(CheckResult.compose("run", List.of(legacy))))
+                .contains("4 leader changes");
+    }
+
+    private long times(Coverage item) {
+        Object times = check().details().get(item.id());
+        assertThat(times).as(item.id()).isInstanceOf(Long.class);
+        return (Long) times;
+    }
+
+    private History history() {
+        List<Operation> ordered = new ArrayList<>(operations);
+        ordered.sort((a, b) -> Long.compare(a.time(), b.time()));
+        ordered.add(new Operation(0, nanos(30), Operation.NEMESIS, Type.INFO, "end", null, null, null));
+        return History.of(ordered);
+    }
+
+    private CheckResult check() {
+        CheckResult result = new CoverageChecker(INFO, faults, roles, snapshots).check(history(), Budget.ofDefaults());
+        assertThat(result.verdict()).isEqualTo(Verdict.VALID);
+        return result;
+    }
+
+    private void call(int process, double from, double to, String f, Type end) {
+        call(process, from, to, f, end, 1L);
+    }
+
+    private void lease(String f, double at, long lease) {
+        call(0, at, at + 0.1, f, Type.OK, Map.of("lease", lease));
+    }
+
+    private void changes(double at, Type end) {
+        call(1, at, at + 0.1, "changes", end, Map.of("changes", List.of(List.of("k", 1L))));
+        if (end == Type.FAIL) {
+            error("unavailable");
+        }
+    }
+
+    /** Sets the error of the last completion. */
+    private void error(String error) {
+        Operation last = operations.remove(operations.size() - 1);
+        operations.add(new Operation(0, last.time(), last.process(), last.type(), last.f(), null, last.value(), error));
+    }
+
+    private void call(int process, double from, double to, String f, Type end, Object value) {
+        // Use a new process on the same node for each call, so that calls may overlap.
+        int own = process + 3 * operations.size();
+        operations.add(new Operation(0, nanos(from), own, Type.INVOKE, f, null, value, null));
+        operations.add(new Operation(0, nanos(to), own, end, f, null, value, null));
+    }
+
+    private static FaultWindow fault(String family, double from, double to, List<String> down, List<Link> cut) {
+        return new FaultWindow(
+                1, family, "", family, down, null, nanos(from), nanos(to), true, "", "", null, down, cut);
+    }
+
+    private static long nanos(double seconds) {
+        return Math.round(seconds * 1e9);
+    }
+}

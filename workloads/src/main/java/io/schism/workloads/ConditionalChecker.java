@@ -1,0 +1,29 @@
+package io.schism.workloads;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.util.function.Predicate;
+
+/**
+ * Runs a checker only if the history contains the data it needs. The workload's own client always records that data,
+ * but an imported history may lack it and is then left to the other checkers.
+ *
+ * @param recorded tests whether an operation has the required data
+ * @param checker the checker to run if at least one operation does
+ */
+public record ConditionalChecker(Predicate<Operation> recorded, Checker checker) implements Checker {
+    @Override
+    public String name() {
+        return checker.name();
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        return history.operations().stream().anyMatch(recorded)
+                ? checker.check(history, budget)
+                : CheckResult.valid(name(), "skipped: the history lacks the data that this checker needs");
+    }
+}

@@ -1,0 +1,248 @@
+package io.schism.workloads.store;
+
+import io.schism.checkers.replay.Comparison;
+import io.schism.checkers.replay.Comparison.Operator;
+import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Column;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Delete;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Order;
+import io.schism.checkers.replay.StoreRequest.Part;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds one random request, in any of the shapes that applications send. Unique values come from the
+ * {@link KnownState}.
+ */
+final class RandomRequests {
+    /** The number of hot keys. They receive two thirds of the requests, which creates contention. */
+    private static final int HOT_KEYS = 4;
+
+    private static final int MAX_VALUE_LENGTH = 30_000;
+
+    private static final KeyRange ALL = KeyRange.prefix("k");
+
+    private final KnownState known;
+    private final RandomGenerator random;
+    private final WorkloadOptions options;
+    private final ScaleParameters sizes;
+
+    RandomRequests(KnownState known, RandomGenerator random, WorkloadOptions options, ScaleParameters sizes) {
+        this.known = known;
+        this.random = random;
+        this.options = options;
+        this.sizes = sizes;
+    }
+
+    /** Returns a request that may write: half are puts, and the rest are deletes and transactions. */
+    StoreRequest write() {
+        int draw = random.nextInt(20);
+        int key = key();
+        if (draw < 10) {
+            int extraKey = draw == 0 ? random.nextInt(sizes.keys()) : 0;
+            // These extra keys are only read by range requests. They make the responses large.
+            return extraKey < KnownState.KEYS ? put(key) : new Put("k" + (100 + extraKey), "v" + known.values++);
+        }
+        if (draw < 13) {
+            return new Delete(
+                    random.nextInt(5) == 0 ? smallRange(key) : KeyRange.one(KnownState.key(key)),
+                    random.nextInt(3) == 0);
+        }
+        return txn();
+    }
+
+    /** Returns a transaction that may write. */
+    Txn txn() {
+        return txn(
+                0, new ArrayList<>(IntStream.range(0, KnownState.KEYS).boxed().toList()));
+    }
+
+    /**
+     * Returns a compaction at a revision that a watch has already delivered, so that the checker's log has no gaps.
+     * Half of the time it targets a deletion, because compaction can remove every trace of a deleted key.
+     */
+    Compact compact() {
+        long deletion = 0;
+        for (Entry entry : known.latest) {
+            if (entry != null && entry.deleted() && entry.modRevision() <= known.delivered()) {
+                deletion = Math.max(deletion, entry.modRevision());
+            }
+        }
+        return new Compact(
+                deletion > known.compacted && random.nextBoolean()
+                        ? deletion
+                        : Math.max(1, known.delivered() - random.nextInt(20)));
+    }
+
+    /** Returns a get or a read-only transaction that reads the key, and possibly others. */
+    StoreRequest read(int key) {
+        if (random.nextInt(4) > 0) {
+            return get(key);
+        }
+        List<StoreRequest> reads = new ArrayList<>(List.of(new Get(KnownState.key(key))));
+        for (int i = random.nextInt(random.nextInt(20) == 0 ? sizes.steps() : 4); i > 0; i--) {
+            reads.add(plainGet(key()));
+        }
+        return new Txn(
+                random.nextInt(3) == 0 ? List.of(comparison(key)) : List.of(),
+                reads,
+                List.of(new Get(KnownState.key(key))));
+    }
+
+    /** Returns a watch on one key or a small range. Each node has two such watches. */
+    WatchOptions watched() {
+        return new WatchOptions(
+                random.nextBoolean() ? KeyRange.one(KnownState.key(key())) : smallRange(key()),
+                random.nextBoolean(),
+                sizes.watches() / 2);
+    }
+
+    private int key() {
+        return random.nextInt(3) > 0 ? random.nextInt(HOT_KEYS) : random.nextInt(KnownState.KEYS);
+    }
+
+    /** Returns a small range that starts at the key. */
+    private KeyRange smallRange(int key) {
+        return new KeyRange(
+                KnownState.key(key), KnownState.key(Math.min(KnownState.KEYS, key + 2 + random.nextInt(4))));
+    }
+
+    private Put put(int key) {
+        int draw = random.nextInt(10);
+        String value = "v" + known.values++
+                + (random.nextInt(200) == 0 ? ".".repeat(ScaleParameters.logUniform(MAX_VALUE_LENGTH, random)) : "");
+        return new Put(KnownState.key(key), value, draw == 0 ? lease() : 0, draw > 7);
+    }
+
+    /** Returns the current lease of a random client, or 0 for none. */
+    private long lease() {
+        return options.leases() ? known.clients[random.nextInt(known.clients.length)].lease() : 0;
+    }
+
+    private StoreRequest get(int key) {
+        KeyRange one = KeyRange.one(KnownState.key(key));
+        int draw = random.nextInt(20);
+        if (draw < 10) {
+            return new Get(one);
+        }
+        if (draw < 12) {
+            return new Get(one, pastRevision(), 0, null, Part.ENTRIES, false);
+        }
+        if (draw == 12) {
+            return new Get(one, 0, 0, null, Part.ENTRIES, true);
+        }
+        if (draw == 13) {
+            return new Get(smallRange(key), pastRevision(), 0, null, Part.ENTRIES, false);
+        }
+        return plainGet(key);
+    }
+
+    private long pastRevision() {
+        return Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
+    }
+
+    /** Returns a read for use inside a transaction. */
+    private Get get(int key, int depth) {
+        return options.extras().contains(Feature.HISTORICAL_READS_IN_TRANSACTIONS)
+                        && depth == 0
+                        && random.nextInt(3) == 0
+                ? new Get(KeyRange.one(KnownState.key(key)), pastRevision(), 0, null, Part.ENTRIES, false)
+                : plainGet(key);
+    }
+
+    /** Returns a read at the latest revision, which every store accepts inside a transaction. */
+    private Get plainGet(int key) {
+        int limit = random.nextInt(4) == 0 ? 1 + random.nextInt(KnownState.KEYS) : 0;
+        return switch (random.nextInt(8)) {
+            case 0, 1, 2 -> new Get(KnownState.key(key));
+            case 3, 4 -> new Get(ALL, 0, limit, null, Part.ENTRIES, false);
+            case 5 -> new Get(smallRange(key));
+            case 6 ->
+                new Get(
+                        ALL,
+                        0,
+                        1 + random.nextInt(KnownState.KEYS),
+                        new Order(Column.values()[random.nextInt(Column.values().length)], random.nextBoolean()),
+                        Part.ENTRIES,
+                        false);
+            default -> new Get(ALL, 0, limit, null, random.nextBoolean() ? Part.COUNT : Part.KEYS, false);
+        };
+    }
+
+    /**
+     * Returns a transaction, which may be nested.
+     *
+     * @param unwrittenKeys the keys that the outermost transaction has not written yet; stores reject duplicate writes to a key
+     */
+    private Txn txn(int depth, List<Integer> unwrittenKeys) {
+        List<Comparison> comparisons = new ArrayList<>();
+        int first = key();
+        for (int i = depth == 0 && random.nextInt(5) == 0 ? 0 : 1 + random.nextInt(3); i > 0; i--) {
+            comparisons.add(comparison(comparisons.isEmpty() ? first : key()));
+        }
+        List<StoreRequest> then = new ArrayList<>();
+        for (int i = 1 + random.nextInt(4); i > 0; i--) {
+            then.add(step(then.isEmpty() ? first : key(), depth, unwrittenKeys));
+        }
+        List<StoreRequest> otherwise = new ArrayList<>();
+        for (int i = random.nextInt(3); i > 0; i--) {
+            otherwise.add(random.nextInt(4) > 0 ? get(key(), depth) : step(key(), depth, unwrittenKeys));
+        }
+        return new Txn(comparisons, then, otherwise);
+    }
+
+    private StoreRequest step(int key, int depth, List<Integer> unwrittenKeys) {
+        int draw = random.nextInt(10);
+        if (draw < 6 && unwrittenKeys.remove((Integer) key)) {
+            return draw < 5 ? put(key) : new Delete(KeyRange.one(KnownState.key(key)), random.nextBoolean());
+        }
+        return draw == 6 && depth < 2 ? txn(depth + 1, unwrittenKeys) : get(key, depth);
+    }
+
+    /** Returns a comparison on the key, or occasionally on a small range that starts at it. */
+    private Comparison comparison(int key) {
+        Comparison one = likelyComparison(key);
+        return options.extras().contains(Feature.RANGE_COMPARISONS) && random.nextInt(8) == 0
+                ? new Comparison(
+                        one.key(),
+                        one.column(),
+                        Operator.values()[random.nextInt(4)],
+                        one.operand(),
+                        smallRange(key).end())
+                : one;
+    }
+
+    /** Returns a comparison that usually succeeds, based on the key's last known entry. */
+    private Comparison likelyComparison(int key) {
+        Entry latest = known.latest[key];
+        Entry entry = latest == null || latest.deleted() ? null : latest;
+        Operator sign = random.nextInt(12) < 9 ? Operator.EQUAL : Operator.values()[random.nextInt(4)];
+        String name = KnownState.key(key);
+        return switch (random.nextInt(5)) {
+            case 0 ->
+                entry == null
+                        ? new Comparison(name, Column.VERSION, sign, 0L)
+                        : new Comparison(name, Column.VALUE, sign, Objects.requireNonNull(entry.value()));
+            case 1 -> new Comparison(name, Column.VERSION, sign, number(entry == null ? null : entry.version()));
+            case 2 -> new Comparison(name, Column.CREATED, sign, number(entry == null ? null : entry.createRevision()));
+            default -> new Comparison(name, Column.MODIFIED, sign, number(entry == null ? null : entry.modRevision()));
+        };
+    }
+
+    private static Long number(@Nullable Long known) {
+        return known == null ? 0L : known;
+    }
+}

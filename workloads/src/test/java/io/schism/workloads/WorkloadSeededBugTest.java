@@ -1,0 +1,180 @@
+package io.schism.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.History;
+import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.client.Client;
+import io.schism.workloads.client.SessionFactory;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.memory.Bug;
+import io.schism.workloads.memory.MemoryCluster;
+import io.schism.workloads.memory.SeededBugs;
+import io.schism.workloads.memory.SimulatedRun;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Seeded-bug tests for every workload: each bug in the store is detected, and the control run passes. */
+@Timeout(120)
+class WorkloadSeededBugTest {
+    static Stream<String> workloads() {
+        return SeededBugs.workloads();
+    }
+
+    static Stream<Arguments> bugs() {
+        return SeededBugs.bugs();
+    }
+
+    @ParameterizedTest
+    @MethodSource("workloads")
+    void isValidWhenStoreIsCorrect(String workload) {
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE));
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isInvalidWhenTheStoreHasTheBug(String workload, Bug bug) {
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(bug));
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "register, POWER_LOST",
+        "register, OLD_KEYS_LOST",
+        "versioned-register, POWER_LOST",
+        "versioned-register, OLD_KEYS_LOST",
+        "append, POWER_LOST",
+        "append, OLD_KEYS_LOST",
+        "wr, POWER_LOST",
+        "wr, OLD_KEYS_LOST",
+        "set, OLD_KEYS_LOST"
+    })
+    void onlyFinalReadsDetectDataLostAfterMainPhase(String name, Bug bug) {
+        // Given
+        Workload workload = Workloads.named(name);
+        WorkloadOptions options = SimulatedRun.options(11);
+        // When
+        History history = SimulatedRun.run(workload, options, MemoryCluster.with(bug));
+        // Then
+        int mainPhaseSize = SimulatedRun.run(new WithoutFinalPhase(workload), options, MemoryCluster.with(bug))
+                .size();
+        CheckResult fullResult = SimulatedRun.check(workload, history);
+        CheckResult mainPhaseResult =
+                SimulatedRun.check(workload, History.of(history.operations().subList(0, mainPhaseSize)));
+        assertThat(fullResult.verdict()).as(fullResult.reason()).isEqualTo(Verdict.INVALID);
+        assertThat(mainPhaseResult.verdict()).as(mainPhaseResult.reason()).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "versioned-register", "append", "wr"})
+    void everyKeyIsReadFromEveryNodeAtTheEnd(String name) {
+        Workload workload = Workloads.named(name);
+        WorkloadOptions options = SimulatedRun.options(11);
+        History history = SimulatedRun.run(workload, options, MemoryCluster.with(Bug.NONE));
+        CheckResult reads =
+                workload.checkers(CheckerOptions.ofDefaults()).get(1).check(history, Budget.ofDefaults());
+        Map<String, @Nullable Object> details = reads.details();
+        assertThat(reads.checker()).isEqualTo("final-reads");
+        long keys = count(details, "keys");
+        assertThat(keys).isGreaterThan(5);
+        assertThat(details).containsEntry("unread", 0L);
+        assertThat(count(details, "reads")).isGreaterThanOrEqualTo(keys * options.nodes());
+    }
+
+    private static long count(Map<String, @Nullable Object> details, String name) {
+        return (Long) Objects.requireNonNull(details.get(name), name);
+    }
+
+    @Test
+    void nativeAppendsAreValidUnlessWritesAreAppliedTwice() {
+        Workload append = Workloads.named("append");
+        assertThat(SimulatedRun.verdict(append, MemoryCluster.withAppends(Bug.NONE))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(SimulatedRun.verdict(append, MemoryCluster.withAppends(Bug.WRITES_DOUBLED))
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lease", "service-discovery"})
+    void ignoresKeepAlivesAcknowledgedByStaleLeader(String workload) {
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.withStaleLeader());
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bank-naive", "lock", "lock-checked", "lock-timed"})
+    void lessonIsInvalidOnCorrectStore(String workload) {
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE));
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void lockIsTakenOverFromIdleHolderWhenStoreHasNoLeases() {
+        assertThat(SimulatedRun.verdict(Workloads.named("lock"), MemoryCluster.withAppends(Bug.NONE))
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(SimulatedRun.verdict(Workloads.named("lock-fenced"), MemoryCluster.withAppends(Bug.NONE))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lease", "watch", "service-discovery"})
+    void rejectsSystemWithoutRequiredCapability(String workload) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Workloads.named(workload).open(MemoryCluster.withAppends(Bug.NONE), 0))
+                .withMessageContaining(workload);
+    }
+
+    @Test
+    void sameSeedProducesSameHistory() {
+        Workload workload = Workloads.named("set");
+        assertThat(SimulatedRun.run(workload, SimulatedRun.options(3), MemoryCluster.with(Bug.NONE))
+                        .operations())
+                .isEqualTo(SimulatedRun.run(workload, SimulatedRun.options(3), MemoryCluster.with(Bug.NONE))
+                        .operations());
+    }
+
+    /** Wraps a workload and omits its final phase. */
+    private record WithoutFinalPhase(Workload inner) implements Workload {
+        @Override
+        public String name() {
+            return inner.name();
+        }
+
+        @Override
+        public Generator generator(WorkloadOptions options) {
+            return inner.generator(options);
+        }
+
+        @Override
+        public Client open(SessionFactory stores, int node) {
+            return inner.open(stores, node);
+        }
+
+        @Override
+        public List<Checker> checkers(CheckerOptions options) {
+            return inner.checkers(options);
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.schism.workloads.memory;
+
+import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.KeepAlive;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.EmptyResponse;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.workloads.client.RequestInterpreter;
+import io.schism.workloads.client.RequestInterpreter.Keyspace;
+import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * An in-memory {@link RevisionedStore} with a seeded {@link Bug}, independent of the same cluster's
+ * {@link MemoryStore}. Not thread-safe.
+ */
+final class MemoryRevisionedStore implements Keyspace {
+    private static final int BUG_PERIOD = 10;
+    private static final int STALENESS = 20;
+    private static final Duration LEASE = Duration.ofSeconds(2);
+
+    private final Bug bug;
+    private final List<TreeMap<String, Entry>> states = new ArrayList<>(List.of(new TreeMap<>(), new TreeMap<>()));
+    private final List<Entry> log = new ArrayList<>();
+    private TreeMap<String, Entry> entries = new TreeMap<>();
+    private List<Entry> changes = new ArrayList<>();
+    /** The expiry time of each lease, in nanoseconds. */
+    private final Map<Long, Long> leases = new TreeMap<>();
+
+    private long lastLeaseId;
+    private int writes;
+
+    MemoryRevisionedStore(Bug bug) {
+        this.bug = bug;
+    }
+
+    private long revision() {
+        return states.size() - 1L;
+    }
+
+    /** Deletes the keys of expired leases, using one revision per lease. */
+    private void expire(long now) {
+        for (long lease : List.copyOf(leases.keySet())) {
+            if (leases.getOrDefault(lease, 0L) > now || bug == Bug.LEASES_NEVER_END) {
+                continue;
+            }
+            end(lease);
+        }
+    }
+
+    private void end(long lease) {
+        leases.remove(lease);
+        entries = new TreeMap<>(states.get((int) revision()));
+        changes = new ArrayList<>();
+        List.copyOf(entries.values()).stream()
+                .filter(entry -> entry.lease() == lease)
+                .forEach(entry -> change(Entry.deletion(entry.key(), revision() + 1)));
+        if (!changes.isEmpty()) {
+            commit();
+        }
+    }
+
+    private LeaseResponse extend(long lease, long now) {
+        leases.put(lease, now + LEASE.toNanos());
+        return new LeaseResponse(revision(), lease, LEASE.toSeconds(), 0, 1);
+    }
+
+    private long requireAlive(long lease) {
+        if (lease != 0 && !leases.containsKey(lease)) {
+            throw new StoreException(StoreException.Kind.NOT_FOUND, "no such lease", null);
+        }
+        return lease;
+    }
+
+    private void requireLeases(StoreRequest request) {
+        if (request instanceof Put put) {
+            requireAlive(put.lease());
+        } else if (request instanceof Txn txn) {
+            txn.then().forEach(this::requireLeases);
+            txn.otherwise().forEach(this::requireLeases);
+        }
+    }
+
+    private StoreResponse answer(StoreRequest request, int node, long now) {
+        expire(now);
+        requireLeases(request);
+        if (request instanceof Grant) {
+            return extend(++lastLeaseId, now);
+        }
+        if (request instanceof KeepAlive renew) {
+            return extend(requireAlive(renew.lease()), now);
+        }
+        if (request instanceof Revoke revoke) {
+            end(requireAlive(revoke.lease()));
+            return new EmptyResponse(revision());
+        }
+        if (request instanceof Compact) {
+            return new EmptyResponse(revision()); // a store may retain more history than required
+        }
+        if (request.readOnly()) {
+            boolean stale = bug == Bug.STALE_READS && node == 0 && revision() > STALENESS;
+            entries = states.get((int) revision() - (stale ? STALENESS : 0));
+            return RequestInterpreter.run(request, this, revision());
+        }
+        entries = new TreeMap<>(states.get((int) revision()));
+        changes = new ArrayList<>();
+        StoreResponse answer = RequestInterpreter.run(request, this, revision() + 1);
+        boolean bugStrikes = ++writes % BUG_PERIOD == 0;
+        if (bugStrikes && bug == Bug.TORN && changes.size() > 1) {
+            Entry first = changes.get(0);
+            entries = new TreeMap<>(states.get((int) revision()));
+            changes = new ArrayList<>();
+            change(first);
+        }
+        if (bugStrikes && bug == Bug.WRITES_LOST) {
+            entries = states.get((int) revision());
+            changes = List.of();
+        }
+        commit();
+        if (bugStrikes && bug == Bug.WRITES_DOUBLED) {
+            entries = new TreeMap<>(entries);
+            changes = new ArrayList<>();
+            RequestInterpreter.run(request, this, revision() + 1);
+            commit();
+        }
+        return answer;
+    }
+
+    private void commit() {
+        states.add(entries);
+        log.addAll(changes);
+    }
+
+    @Override
+    public List<Entry> range(KeyRange keys) {
+        return entries.values().stream()
+                .filter(entry -> keys.contains(entry.key()))
+                .toList();
+    }
+
+    @Override
+    public Optional<List<Entry>> rangeAt(KeyRange keys, long revision) {
+        return Optional.of(states.get((int) revision).values().stream()
+                .filter(entry -> keys.contains(entry.key()))
+                .toList());
+    }
+
+    @Override
+    public void change(Entry change) {
+        if (change.deleted()) {
+            entries.remove(change.key());
+        } else {
+            entries.put(change.key(), change);
+        }
+        changes.add(change);
+    }
+
+    private WatchResponse delivered(long from, WatchOptions watched) {
+        KeyRange keys = watched.keys();
+        List<Entry> previous = new ArrayList<>();
+        List<Entry> delivered = new ArrayList<>();
+        for (int i = 0; i < log.size(); i++) {
+            Entry change = log.get(i);
+            boolean bugStrikes = i % BUG_PERIOD == BUG_PERIOD - 1 && from > 1;
+            boolean lost = bug == Bug.EVENTS_LOST || (bug == Bug.EVENTS_OF_ONE_KEY_LOST && keys.end() == null);
+            if (change.modRevision() >= from && keys.contains(change.key()) && !(bugStrikes && lost)) {
+                delivered.add(change);
+                int before = (int) change.modRevision() - (bugStrikes && bug == Bug.PREVIOUS_VALUES_OLD ? 2 : 1);
+                Optional.ofNullable(states.get(before).get(change.key())).ifPresent(previous::add);
+            }
+        }
+        return new WatchResponse(revision(), delivered, watched.previous() ? previous : List.of());
+    }
+
+    /** Returns the store as seen by clients of the given node. */
+    RevisionedStore on(MemoryCluster cluster, int node) {
+        return new RevisionedStore() {
+            @Override
+            public StoreResponse execute(StoreRequest request) {
+                return cluster.call(() -> MemoryRevisionedStore.this.answer(request, node, cluster.now()));
+            }
+
+            @Override
+            public WatchStream watch(long from) {
+                return watch(from, new WatchOptions(new KeyRange("!", "~"), false, 0));
+            }
+
+            @Override
+            public WatchStream watch(long from, WatchOptions watched) {
+                return new WatchStream() {
+                    private long next = from;
+
+                    @Override
+                    public Optional<WatchResponse> next(Duration within) {
+                        WatchResponse delivered = cluster.call(() -> delivered(next, watched));
+                        boolean more = delivered.revision() >= next;
+                        next = Math.max(next, delivered.revision() + 1);
+                        return more ? Optional.of(delivered) : Optional.empty();
+                    }
+
+                    @Override
+                    public void close() {
+                        // No stream stays open between calls.
+                    }
+                };
+            }
+        };
+    }
+}

@@ -1,0 +1,58 @@
+package io.schism.workloads.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.workloads.client.Outcome;
+import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.StoreException.Kind;
+import io.schism.workloads.generate.Context;
+import io.schism.workloads.generate.Generator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class FinalWatchGeneratorTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private static Operation changes(Operation.Type type, String name, long revision) {
+        return new Operation(0, 0, 0, type, "changes", null, Map.of(name, revision), null);
+    }
+
+    private static @Nullable Object nextRequest(Generator generator, long time) {
+        return ((Generator.Emit) generator.next(Context.of(1, 1).at(time)))
+                .operation()
+                .value();
+    }
+
+    private static Generator after(Generator generator, long time, Outcome outcome) {
+        Context context = Context.of(1, 1).at(time);
+        Generator.Emit emit = (Generator.Emit) generator.next(context);
+        String f = emit.operation().f();
+        return emit.rest()
+                .update(context, new Operation(1, time, 0, outcome.type(), f, null, outcome.value(), outcome.error()));
+    }
+
+    @Test
+    void resumesAfterDeliveredEventsWhenNodeHasCompacted() {
+        // Given that events were delivered up to revision 6, and then from revision 8
+        History before = History.of(List.of(
+                changes(Operation.Type.INVOKE, "from", 1),
+                changes(Operation.Type.OK, "at", 6),
+                changes(Operation.Type.INVOKE, "from", 8),
+                changes(Operation.Type.OK, "at", 9)));
+        Generator written = after(new FinalWatchGenerator(1, before), 0, Outcome.ok(Map.of("at", 12L)));
+        assertThat(nextRequest(written, SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
+
+        // When the node has compacted the first events, or times out
+        Generator compacted =
+                after(written, SECOND, Outcome.of(new StoreException(Kind.COMPACTED, "before 5", null), true));
+        Generator timedOut = after(written, SECOND, Outcome.of(new StoreException(Kind.TIMEOUT, "late", null), true));
+
+        // Then the watch resumes at the first undelivered revision, or retries from the start
+        assertThat(nextRequest(compacted, 2 * SECOND)).isEqualTo(Map.of("from", 7L, "until", 12L));
+        assertThat(nextRequest(timedOut, 2 * SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
+    }
+}
