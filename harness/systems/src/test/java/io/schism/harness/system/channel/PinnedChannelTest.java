@@ -25,6 +25,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +33,9 @@ import org.junit.jupiter.api.Timeout;
 /** Uses real sockets to test whether failed calls are classified as sent or not sent. */
 @Timeout(60)
 class PinnedChannelTest {
+    /** Runs tasks that block. On JDK 25, the common pool of a two-core machine runs only one at a time. */
+    private static final Executor OWN_THREAD = task -> new Thread(task).start();
+
     /** Timeout for calls that are expected to time out. */
     private static final Duration SHORT = Duration.ofSeconds(1);
 
@@ -174,8 +178,8 @@ class PinnedChannelTest {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
         try (PinnedChannel openChannel = PinnedChannel.open(address, LONG, PinnedChannel::transportError)) {
             PinnedChannel closedChannel = PinnedChannel.open(address, LONG, PinnedChannel::transportError);
-            CompletableFuture<Kind> ended = CompletableFuture.supplyAsync(() -> put(closedChannel));
-            CompletableFuture<Kind> waiting = CompletableFuture.supplyAsync(() -> put(openChannel));
+            CompletableFuture<Kind> ended = CompletableFuture.supplyAsync(() -> put(closedChannel), OWN_THREAD);
+            CompletableFuture<Kind> waiting = CompletableFuture.supplyAsync(() -> put(openChannel), OWN_THREAD);
             Await.until(
                     "both calls are at the server",
                     LONG,

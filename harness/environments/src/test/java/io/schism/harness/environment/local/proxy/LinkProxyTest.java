@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class LinkProxyTest {
+    /** Runs tasks that block. On JDK 25, the common pool of a two-core machine runs only one at a time. */
+    private static final Executor OWN_THREAD = task -> new Thread(task).start();
+
     private static final LinkImpairment DROP = new LinkImpairment.Drop();
     private static final LinkImpairment RESET = new LinkImpairment.Reset();
 
@@ -64,22 +68,26 @@ final class LinkProxyTest {
         Socket client = pair.client();
         Socket server = pair.server();
 
-        CompletableFuture<Void> echo = CompletableFuture.runAsync(() -> {
-            try {
-                server.getInputStream().transferTo(server.getOutputStream());
-                server.shutdownOutput();
-            } catch (IOException e) {
-                throw new IllegalStateException(e);
-            }
-        });
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            try {
-                client.getOutputStream().write(sent);
-                client.shutdownOutput();
-            } catch (IOException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        CompletableFuture<Void> echo = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        server.getInputStream().transferTo(server.getOutputStream());
+                        server.shutdownOutput();
+                    } catch (IOException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                OWN_THREAD);
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        client.getOutputStream().write(sent);
+                        client.shutdownOutput();
+                    } catch (IOException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                OWN_THREAD);
         byte[] received = client.getInputStream().readAllBytes();
 
         writer.get();
