@@ -1,4 +1,5 @@
-# Copy to .github/workflows/nightly.yml. Three machines share the night; the last job makes one page of it, and its result is the night's verdict.
+# Copy to .github/workflows/nightly.yml. Runs a campaign in three shards. The last job merges them into one report and
+# fails unless the campaign is valid.
 name: nightly
 on:
   schedule: [{cron: "0 20 * * *"}]
@@ -10,7 +11,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 350
     strategy:
-      fail-fast: false # a machine that is lost must not end the others
+      fail-fast: false # keep the other shards running if one fails
       matrix:
         shard: [1, 2, 3]
     steps:
@@ -18,14 +19,14 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: "17", cache: maven}
       - run: sudo apt-get update && sudo apt-get install -y etcd-server etcd-client
-      - name: What earlier nights have seen
+      - name: Restore the results of earlier campaigns
         uses: actions/cache/restore@v4
         with:
           path: runs/night/*/night.jsonl
           key: nights-${{ github.run_id }}
           restore-keys: nights-
-      - run: rm -rf "runs/night/$(date -d '12 hours ago' +%F)" # begun anew when this day had a night already
-      # A verdict (0 valid, 1 invalid, 2 unknown) ends a part; the job "whole" judges.
+      - run: rm -rf "runs/night/$(date -d '12 hours ago' +%F)" # start over if today's campaign is in the cache
+      # Any verdict (0 valid, 1 invalid, 2 unknown) completes the shard; the job "whole" reports the result.
       - run: ./schism nightly --budget 5h --shard ${{ matrix.shard }}/3 --runs runs --keep 2GB || [ $? -le 2 ]
       - run: mkdir part && mv "$(ls -d runs/night/* | tail -n 1)" part/${{ matrix.shard }}
       - uses: actions/upload-artifact@v4
@@ -34,7 +35,7 @@ jobs:
           path: part
   whole:
     needs: part
-    if: "!cancelled()" # merged without a lost part, the night is unknown
+    if: "!cancelled()" # merge even if a shard is missing; the verdict is then unknown
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4

@@ -1,7 +1,7 @@
-# One night on three pods. Each takes its part of the plan and tests nodes that are processes in its own container, without any privilege.
-# Before: ./schism images --harness builds the image; push it to your registry and write its name below.
-# After: schism nightly merge /runs/NAME-OF-THE-JOB/part-*/night/DATE --runs /runs/whole
-# The next night begins with what the merged ones have seen, so that all pods make the same plan.
+# Runs a campaign in three shards, one per pod. Nodes are processes in the pod's unprivileged container.
+# Before: build the image with ./schism images --harness, push it to your registry, and set its name below.
+# After: schism nightly merge /runs/JOB-NAME/part-*/night/DATE --runs /runs/whole
+# Each pod starts from the merged results of earlier campaigns, so that all pods compute the same plan.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -13,13 +13,13 @@ spec:
   backoffLimit: 3
   template:
     spec:
-      restartPolicy: OnFailure # a pod that is lost goes on with its part of the night
+      restartPolicy: OnFailure # a restarted pod resumes its shard
       securityContext: {runAsNonRoot: true, runAsUser: 65534, fsGroup: 65534}
       containers:
         - name: schism
           image: registry.example.com/schism/harness:TAG
           command: [sh, -c]
-          # A verdict (0 valid, 1 invalid, 2 unknown) ends the part; only what ended without one is tried again.
+          # Any verdict (0 valid, 1 invalid, 2 unknown) completes the shard; other exit codes cause a retry.
           args:
             - |
               part="/runs/$JOB/part-$JOB_COMPLETION_INDEX"
@@ -41,6 +41,6 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: runs
-          persistentVolumeClaim: {claimName: schism-runs} # one that several pods can write to
+          persistentVolumeClaim: {claimName: schism-runs} # must be ReadWriteMany
         - name: tmp
           emptyDir: {}

@@ -18,7 +18,7 @@ final class BugPage {
 
                 *Reproduced in* is the result of the last measurement, on two busy cores. *Probability* is the 95 % confidence interval for
                 reproducing the bug in one run. `./schism bugs NAME --repeat 10` repeats the measurement on your machine.
-                [Some known etcd bugs](../how-to/find-bugs-with-store.md) are not listed, because no run reproduces them.
+                [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-that-no-run-reproduces) are not listed, because no run reproduces them.
 
                 | bug | software | reproduced in | probability |
                 | --- | --- | --- | --- |

@@ -29,7 +29,7 @@ final class FaultPage {
             variant and target. Without a variant, Schism chooses among the variants that the intensity allows. `all,-corrupt-file` selects all faults except `corrupt-file`.
             Naming a variant that is unavailable on this machine is an error. `all` skips unavailable variants and reports them.
 
-            `--faults targeted` chooses each fault during the run, to create [the conditions under which systems tend to fail](../how-to/find-bugs-with-store.md#aimed-faults).
+            `--faults targeted` chooses each fault during the run, to create [the conditions under which systems tend to fail](../concepts/faults.md#targeted-faults).
             It is the default for the workload `store`, unless one of the options below is given.
 
             | option | description |

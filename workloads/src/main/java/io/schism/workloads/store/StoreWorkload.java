@@ -30,7 +30,7 @@ public final class StoreWorkload implements SessionWorkload {
                 "Clients send puts, deletes, key and range reads (also at past revisions) and nested transactions, and use"
                         + " leases, locks and elections if the system supports them. With etcd they also use range comparisons,"
                         + " single-key watches, compactions, watches from future revisions and progress requests, except where these"
-                        + " trigger a [known bug](../how-to/find-bugs-with-store.md) in the version under test. A few hot keys receive most requests, and a"
+                        + " trigger a [known bug](../how-to/find-bugs-with-store.md#include-known-bugs) in the version under test. A few hot keys receive most requests, and a"
                         + " key written on one node is read on the others. With `--env local`, each node in turn receives peer"
                         + " traffic 30 to 250 ms late, to expose stale reads. A client that has waited for 1 s continues on a spare"
                         + " process, so late responses are checked too; three processes in four are spares. Watches on every node"
