@@ -14,6 +14,7 @@ import io.schism.nemesis.schedule.Aliases;
 import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.metrics.AvailabilityMetrics;
 import io.schism.results.metrics.StatisticsMetrics;
+import io.schism.results.store.CampaignRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +64,8 @@ public record CampaignRun(
         String directory,
         @JsonProperty("metrics") Map<String, Double> metrics,
         @JsonProperty("verifiedFaults") List<String> verifiedFaults,
-        Explanation explanation) {
+        Explanation explanation)
+        implements CampaignRecord {
     /**
      * The explanation of a violation.
      *

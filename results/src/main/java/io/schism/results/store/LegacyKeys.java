@@ -5,7 +5,6 @@ import static java.util.Map.entry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.replica.Observation;
-import io.schism.results.campaign.CampaignRun;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -124,7 +123,9 @@ final class LegacyKeys {
             renameKeys(object, OBSERVATION);
             renameValue(object, "type", OBSERVATION_TYPES);
             renameValue(object, "request", OBSERVATION_TYPES);
-        } else if (type == CampaignRun.class && object instanceof ObjectNode run && run.has("place")) {
+        } else if (CampaignRecord.class.isAssignableFrom(type)
+                && object instanceof ObjectNode run
+                && run.has("place")) {
             renameKeys(run, CAMPAIGN_RUN);
             renameKeys(run.path("explanation"), EXPLANATION);
             String[] ids = run.path("anomaly").asText().split(": ", 2);
