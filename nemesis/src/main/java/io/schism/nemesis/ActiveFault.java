@@ -18,7 +18,7 @@ public interface ActiveFault extends AutoCloseable {
     @Override
     void close();
 
-    /** Creates a handle from a verification and a heal action. {@code undo} must be safe to call repeatedly. */
+    /** Creates a handle from a verification and a heal action. {@code heal} must be safe to call repeatedly. */
     static ActiveFault of(Supplier<Verification> verifier, Runnable heal) {
         return new ActiveFault() {
             @Override

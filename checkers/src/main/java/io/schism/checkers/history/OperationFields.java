@@ -172,7 +172,7 @@ final class OperationFields {
         }
     }
 
-    /** Builds the operation, using {@code position} as its index if the line has none. */
+    /** Builds the operation, using {@code defaultIndex} as its index if the line has none. */
     Operation operation(long defaultIndex) {
         long operationIndex = has(0) ? index : defaultIndex;
         if (inexactTime != null) {

@@ -54,7 +54,7 @@ final class Calls {
      * Reads calls from a history.
      *
      * @param indexes the history indexes of the invocations, ascending
-     * @param count the number of valid entries in {@code positions}
+     * @param count the number of valid entries in {@code indexes}
      * @throws NotInModelException if the model does not support one of the calls
      */
     static Calls of(History history, int[] indexes, int count, Model model, NullRead nullRead) {
@@ -208,7 +208,7 @@ final class Calls {
     /**
      * Returns the history index of the last {@code ok} among the calls invoked at the given indexes and, transitively,
      * all calls that offer what they need. A violation among those calls is complete at that index. Returns
-     * {@link #NEVER} if {@code positions} is null or a call's dependencies are unknown.
+     * {@link #NEVER} if {@code indexes} is null or a call's dependencies are unknown.
      */
     int lastDependencyCompletion(@Nullable List<Integer> indexes) {
         if (indexes == null) {

@@ -51,7 +51,7 @@ final class Configurations {
         return (flags[entry] & COVERED) == 0;
     }
 
-    /** Returns the {@code fruitless} flag that was passed to {@link #add}; see rule 5 in {@link Search}. */
+    /** Returns the {@code unobserved} flag that was passed to {@link #add}; see rule 5 in {@link Search}. */
     boolean isUnobserved(int entry) {
         return (flags[entry] & UNOBSERVED) != 0;
     }

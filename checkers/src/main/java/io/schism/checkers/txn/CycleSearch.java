@@ -172,7 +172,7 @@ final class CycleSearch {
     }
 
     /**
-     * Searches breadth-first for a closed walk from {@code u} of at most {@code longest} edges; null if none exists.
+     * Searches breadth-first for a closed walk from {@code u} of at most {@code maxLength} edges; null if none exists.
      */
     private @Nullable List<Edge> walk(int u, boolean antiDependencyFirst, int maxLength) {
         stamp++;

@@ -322,7 +322,7 @@ class ReplayTest {
                     """.formatted(last, last == 2 ? "" : ",[\"a\",3,\"1 2 2\",3,1]");
         }
 
-        /** Returns a lease with a TTL of 2 s, granted at time 0, whose key is deleted at {@code gone} ms. */
+        /** Returns a lease with a TTL of 2 s, granted at time 0, whose key is deleted at {@code deletedAt} ms. */
         private static String lease(long deletedAt) {
             return """
                     0 invoke grant {"seconds":2} @0

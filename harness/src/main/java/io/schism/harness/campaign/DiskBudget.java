@@ -23,7 +23,7 @@ final class DiskBudget {
     private final long maxBytes;
     private final Consumer<String> progress;
 
-    /** Creates a budget of {@code most} bytes for the directory. */
+    /** Creates a budget of {@code maxBytes} bytes for the directory. */
     DiskBudget(CampaignDirectory folder, long maxBytes, Consumer<String> progress) {
         this.folder = folder;
         this.maxBytes = maxBytes;

@@ -63,7 +63,7 @@ final class CustomLinks implements NetworkControl {
         };
     }
 
-    /** Removes each link from {@code held} once it is released, so a retry continues with the links that failed. */
+    /** Removes each link from {@code cutLinks} once it is released, so a retry continues with the links that failed. */
     private synchronized void release(List<Link> cutLinks) {
         List<FaultException> failures = new ArrayList<>();
         for (Link link : List.copyOf(cutLinks)) {

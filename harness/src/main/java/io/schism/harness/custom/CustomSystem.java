@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** A cluster that starts its own nodes and therefore provides its own environment. */
 record CustomSystem(String name, Cluster cluster, CustomNodes nodes) implements ClusterSystem {
-    /** Creates the system. If {@code runs} is true, the cluster is neither started nor stopped. */
+    /** Creates the system. If {@code alreadyRunning} is true, the cluster is neither started nor stopped. */
     CustomSystem(String name, Cluster cluster, boolean alreadyRunning) {
         this(name, cluster, new CustomNodes(cluster, alreadyRunning));
     }

@@ -123,7 +123,7 @@ public record FaultEvent(
         }
     }
 
-    /** The fault's effect was measured. {@code measures} holds the values that the message describes. */
+    /** The fault's effect was measured. {@code measurements} holds the values that the message describes. */
     public record Evidence(
             @JsonProperty("verified") boolean verified,
             @JsonProperty("message") String message,

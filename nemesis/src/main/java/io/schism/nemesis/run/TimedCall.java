@@ -29,7 +29,7 @@ final class TimedCall {
      * Runs the call and waits for its result, with a callback for when it actually finishes, which may be long after
      * the timeout.
      *
-     * @param onFinished runs last on the call's thread, after {@code late}
+     * @param onFinished runs last on the call's thread, after {@code onLateResult}
      */
     static <T> T call(
             String description, Duration timeout, Supplier<T> work, Consumer<T> onLateResult, Runnable onFinished) {

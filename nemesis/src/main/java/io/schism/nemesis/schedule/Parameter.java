@@ -47,7 +47,7 @@ public final class Parameter<T> {
         this.parser = Objects.requireNonNull(parser, "parser");
     }
 
-    /** Creates a non-negative duration parameter. {@code usual} is the default as written in a plan. */
+    /** Creates a non-negative duration parameter. {@code defaultValue} is the default as written in a plan. */
     public static Parameter<Duration> duration(String name, String defaultValue, String description) {
         return new Parameter<>(
                 name,
@@ -57,12 +57,12 @@ public final class Parameter<T> {
                 text -> Durations.parse(text).filter(time -> !time.isNegative()));
     }
 
-    /** Creates a floating-point parameter. {@code usual} is the default as written in a plan. */
+    /** Creates a floating-point parameter. {@code defaultValue} is the default as written in a plan. */
     public static Parameter<Double> number(String name, String defaultValue, String description) {
         return new Parameter<>(name, defaultValue, description, "a number", Parameter::parseNumber);
     }
 
-    /** Creates a positive integer parameter. {@code usual} is the default as written in a plan. */
+    /** Creates a positive integer parameter. {@code defaultValue} is the default as written in a plan. */
     public static Parameter<Integer> count(String name, String defaultValue, String description) {
         return new Parameter<>(
                 name,
@@ -74,7 +74,7 @@ public final class Parameter<T> {
                         .map(Double::intValue));
     }
 
-    /** Creates a parameter that accepts one of the given choices. {@code usual} is the default. */
+    /** Creates a parameter that accepts one of the given choices. {@code defaultValue} is the default. */
     public static <T> Parameter<T> choice(
             String name, String defaultValue, String description, List<T> choices, Function<T, String> id) {
         return new Parameter<>(

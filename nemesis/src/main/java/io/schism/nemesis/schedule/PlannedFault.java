@@ -86,7 +86,7 @@ public record PlannedFault(
     }
 
     /**
-     * Returns the parameter's value from the plan, or {@code drawn} if it is not set. For parameters with a random
+     * Returns the parameter's value from the plan, or {@code fallback} if it is not set. For parameters with a random
      * default.
      */
     public <T> T get(Parameter<T> parameter, T fallback) {

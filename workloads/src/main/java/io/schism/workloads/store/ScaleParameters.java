@@ -28,7 +28,7 @@ record ScaleParameters(int leases, int leaseSeconds, int keys, int steps, int wa
                 logUniform(300, random));
     }
 
-    /** Returns a log-uniform random number from 1 to {@code most}. */
+    /** Returns a log-uniform random number from 1 to {@code max}. */
     static int logUniform(int max, RandomGenerator random) {
         return (int) Math.round(Math.pow(max, random.nextDouble()));
     }

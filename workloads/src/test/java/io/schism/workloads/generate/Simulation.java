@@ -50,7 +50,7 @@ public final class Simulation {
         return new Simulation(concurrency, newSeed, reply);
     }
 
-    /** Returns up to {@code most} invocations in order. */
+    /** Returns up to {@code maxInvocations} invocations in order. */
     public List<Operation> invocations(Generator generator, int maxInvocations) {
         return run(generator, maxInvocations).stream()
                 .filter(operation -> operation.type() == Operation.Type.INVOKE)
@@ -62,7 +62,7 @@ public final class Simulation {
         return invocations(generator, Integer.MAX_VALUE);
     }
 
-    /** Returns the history up to the generator's exhaustion or {@code most} invocations. */
+    /** Returns the history up to the generator's exhaustion or {@code maxInvocations} invocations. */
     public List<Operation> run(Generator generator, int maxInvocations) {
         Context context = Context.of(concurrency, seed);
         List<Operation> history = new ArrayList<>();

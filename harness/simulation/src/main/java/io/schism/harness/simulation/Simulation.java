@@ -111,7 +111,7 @@ public final class Simulation {
         return best == null ? OptionalInt.empty() : OptionalInt.of(best.id);
     }
 
-    /** Returns whether every running node except {@code lost} follows the given leader. */
+    /** Returns whether every running node except {@code failedLeader} follows the given leader. */
     boolean allFollow(int leader, int failedLeader) {
         for (SimulatedNode node : nodes) {
             if (node.running && node.id != failedLeader && node.leader != leader) {

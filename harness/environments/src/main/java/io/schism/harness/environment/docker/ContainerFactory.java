@@ -46,7 +46,7 @@ final class ContainerFactory {
     private final Network network;
     private final OneShotContainers oneShots;
 
-    /** Calls {@code sideEnded} when a node's sidecar exits, which a sidecar never does on its own. */
+    /** Calls {@code onSidecarExit} when a node's sidecar exits, which a sidecar never does on its own. */
     ContainerFactory(
             DockerClient client, DockerOptions options, Optional<NodeDisks> disks, Consumer<Node> onSidecarExit) {
         this.client = client;

@@ -37,7 +37,7 @@ final class LocalProcesses implements ProcessControl {
     private final Consumer<Node> onStarted;
     private volatile @Nullable Launcher launcher;
 
-    /** Creates the control. {@code started} is called after every start, once the node's program is running. */
+    /** Creates the control. {@code onStarted} is called after every start, once the node's program is running. */
     LocalProcesses(
             List<NodeConfig> sites,
             LinkProxy proxy,

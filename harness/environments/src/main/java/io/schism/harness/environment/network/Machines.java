@@ -132,7 +132,7 @@ final class Machines {
      * @param apply applies the impairment to one machine
      * @param packetCount returns the number of affected packets on one machine
      * @param remove removes the impairment from one machine; must be idempotent, because it is retried after a failure
-     *     and also called where {@code put} failed or never ran
+     *     and also called where {@code apply} failed or never ran
      * @throws FaultException if any machine fails; the impairment is then rolled back on all of them
      */
     ActiveLinkImpairment impose(

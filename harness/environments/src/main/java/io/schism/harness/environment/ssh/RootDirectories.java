@@ -22,7 +22,7 @@ final class RootDirectories implements AutoCloseable {
     private final Consumer<String> progress;
     private final Map<String, Upload> uploads = new ConcurrentHashMap<>();
 
-    /** {@code recipes} maps a binary to the files that it needs, and {@code narrator} receives progress messages. */
+    /** {@code imageSpecs} maps a binary to the files that it needs, and {@code progress} receives progress messages. */
     RootDirectories(Function<String, ImageSpec> imageSpecs, Consumer<String> progress) {
         this.imageSpecs = imageSpecs;
         this.progress = progress;

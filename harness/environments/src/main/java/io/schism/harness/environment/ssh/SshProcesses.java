@@ -33,7 +33,7 @@ final class SshProcesses implements ProcessControl {
 
     private volatile @Nullable Launcher launcher;
 
-    /** {@code founders} holds the configurations of the initial nodes. */
+    /** {@code initialConfigs} holds the configurations of the initial nodes. */
     SshProcesses(
             Function<Node, SshMachine> machines,
             Function<Node, NodeConfig> nodeConfigs,

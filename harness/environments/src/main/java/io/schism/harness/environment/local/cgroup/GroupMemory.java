@@ -58,7 +58,7 @@ final class GroupMemory implements MemoryControl {
         }
     }
 
-    /** The limits of one group. {@code before} is its OOM kill count when the fault started. */
+    /** The limits of one group. {@code initialKills} is its OOM kill count when the fault started. */
     private record Limits(Node node, ControlGroup group, long initialKills) implements MemorySqueeze.Limits {
         @Override
         public void tighten() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The effect of an active impairment on one link. This is the only class in the proxy that distinguishes impairment
- * types. Confined to the event loop, except for {@code hits}.
+ * types. Confined to the event loop, except for {@code affectedBytes}.
  *
  * @param drops whether all traffic is blocked
  * @param resets whether existing connections are reset and new ones refused

@@ -180,7 +180,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         });
     }
 
-    /** A proxied peer port. {@code behind} is the port on which the node itself listens. */
+    /** A proxied peer port. {@code targetPort} is the port on which the node itself listens. */
     private record PeerPort(Node node, ListeningPort port, int targetPort) {}
 
     /** Opens and closes the proxy's ports to mirror the nodes' ports. Reschedules itself on the loop. */

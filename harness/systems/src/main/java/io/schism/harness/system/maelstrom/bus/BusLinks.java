@@ -21,7 +21,7 @@ final class BusLinks implements NetworkControl {
     private final CopyOnWriteArrayList<Effect> effects = new CopyOnWriteArrayList<>();
     private final Consumer<String> log;
 
-    /** Creates links that report to {@code narrator} when a fault is healed without having seen any message. */
+    /** Creates links that report to {@code log} when a fault is healed without having seen any message. */
     BusLinks(Consumer<String> log) {
         this.log = log;
     }

@@ -32,7 +32,7 @@ public final class NodeClient implements AutoCloseable {
     private final String node;
     private final Duration timeout;
 
-    /** Creates a client whose requests time out after {@code patience}. */
+    /** Creates a client whose requests time out after {@code timeout}. */
     public NodeClient(MessageBus bus, String node, Duration timeout) {
         this.bus = bus;
         this.requester = bus.client();

@@ -230,7 +230,7 @@ final class LocalServer {
     }
 
     /**
-     * Returns the node's status, with the state digest at {@code wanted}, or at the last applied index if that is 0.
+     * Returns the node's status, with the state digest at {@code requested}, or at the last applied index if that is 0.
      */
     NodeReport report(long requested) throws IOException {
         RaftServer.Division division = server.getDivision(RatisConfiguration.GROUP);
