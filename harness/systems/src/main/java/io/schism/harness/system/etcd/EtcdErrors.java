@@ -9,8 +9,8 @@ import java.util.Objects;
  * follows Jepsen's etcd tests.
  *
  * <p>"too many requests" means that the request was rejected before it was proposed; etcd declares it as
- * {@code RESOURCE_EXHAUSTED} but sends {@code UNKNOWN}. With "database space exceeded", the write has been applied.
- * Unexpected codes map to {@link Kind#OTHER}, which is indeterminate.
+ * {@code RESOURCE_EXHAUSTED} but sends {@code UNKNOWN}. With "database space exceeded", the write may have been
+ * applied. Unexpected codes map to {@link Kind#OTHER}, which is indeterminate.
  */
 final class EtcdErrors {
     private EtcdErrors() {}
