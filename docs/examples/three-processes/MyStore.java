@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 public class MyStore extends ProcessCluster {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-        String nodes = all.stream().map(ProcessNode::reachedAt).collect(Collectors.joining(","));
+        String nodes = all.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(","));
         return List.of("java", "-Xmx64m", "-cp", classPath(), "StoreNode", "" + node.number(), "" + node.clientPort(),
                 "" + node.peerPorts().get(0), nodes);
     }

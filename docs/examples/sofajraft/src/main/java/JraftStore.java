@@ -23,7 +23,7 @@ public class JraftStore extends ProcessCluster {
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         // RocksDB extracts a native library into java.io.tmpdir, and a killed node would leave it behind.
         return List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + node.data(), "-cp", classPath(), "StoreNode",
-                "" + node.clientPort(), "" + node.peerPorts().get(0), node.reachedAt(), node.joins() ? "" : addresses(all), node.data());
+                "" + node.clientPort(), "" + node.peerPorts().get(0), node.advertisedAddress(), node.joins() ? "" : addresses(all), node.data());
     }
 
     /** Returns the default settings; {@link StoreNode} documents them. */
@@ -56,7 +56,7 @@ public class JraftStore extends ProcessCluster {
 
     @Override
     public void transferLeadership(String leader, ProcessNode next) throws Exception {
-        admin(leader, "lead " + next.reachedAt());
+        admin(leader, "lead " + next.advertisedAddress());
     }
 
     @Override
@@ -65,9 +65,9 @@ public class JraftStore extends ProcessCluster {
     }
 
     @Override
-    public Copy copy(String node) throws Exception {
-        String[] copy = admin(node, "copy").split(" ");
-        return new Copy(Long.parseLong(copy[0]), Long.parseLong(copy[1]));
+    public StateHash stateHash(String node) throws Exception {
+        String[] fields = admin(node, "copy").split(" ");
+        return new StateHash(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
     }
 
     @Override
@@ -81,7 +81,7 @@ public class JraftStore extends ProcessCluster {
     }
 
     private static String addresses(List<ProcessNode> nodes) {
-        return nodes.stream().map(ProcessNode::reachedAt).collect(Collectors.joining(","));
+        return nodes.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(","));
     }
 
     private String admin(String node, String request) throws Exception {

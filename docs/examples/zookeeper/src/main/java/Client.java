@@ -99,7 +99,7 @@ class Client implements ClusterClient {
 
         long token() throws Exception {
             if (!acquire(500, TimeUnit.MILLISECONDS)) {
-                throw NotAppliedException.refused("another client holds the lock");
+                throw NotAppliedException.preconditionFailed("another client holds the lock");
             }
             try {
                 String znode = getLockPath();

@@ -36,7 +36,7 @@ public class Zookeeper extends ProcessCluster {
                 "clientPortAddress=" + ProcessNode.HOST, "clientPort=" + node.clientPort()));
         for (ProcessNode other : all) {
             // A server binds the ports in its own entry and reaches its peers at their advertised ports.
-            List<Integer> ports = other.equals(node) ? other.peerPorts() : other.reachedPorts();
+            List<Integer> ports = other.equals(node) ? other.peerPorts() : other.advertisedPorts();
             lines.add("server." + other.number() + "=" + ProcessNode.HOST + ":" + ports.get(0) + ":" + ports.get(1));
         }
         Path data = Files.createDirectories(Path.of(node.data()));

@@ -37,7 +37,7 @@ final class ConsistencyExtension implements InvocationInterceptor {
             throw new ExtensionConfigurationException(
                     clusterField + " is null; assign the cluster before the test starts");
         }
-        Optional<String> skipReason = cluster.missing();
+        Optional<String> skipReason = cluster.unsupportedReason();
         if (skipReason.isPresent()) {
             throw new TestAbortedException("skipped: " + skipReason.get());
         }

@@ -110,7 +110,7 @@ class ConsistencyExtensionTest {
     static class MissingPrerequisite {
         final Cluster cluster = new Memory(false) {
             @Override
-            public Optional<String> missing() {
+            public Optional<String> unsupportedReason() {
                 return Optional.of("no such machine");
             }
         };

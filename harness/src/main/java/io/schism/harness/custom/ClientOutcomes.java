@@ -28,7 +28,7 @@ final class ClientOutcomes {
         try {
             return toOutcome.apply(normalize(client.invoke(operation, arguments)));
         } catch (NotAppliedException e) {
-            return e.answered()
+            return e.processed()
                     ? Outcome.fail("the node refused: " + e.getMessage())
                     : Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: " + e.getMessage());
         } catch (InterruptedException e) {

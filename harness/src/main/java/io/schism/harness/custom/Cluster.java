@@ -20,6 +20,16 @@ public interface Cluster {
      * Returns the reason why the cluster cannot run on this machine, such as a missing container engine. Tests are
      * skipped with this reason. Empty by default.
      */
+    default Optional<String> unsupportedReason() {
+        return missing();
+    }
+
+    /**
+     * Former name of {@link #unsupportedReason}, which calls this method unless it is overridden.
+     *
+     * @deprecated override {@link #unsupportedReason} instead
+     */
+    @Deprecated
     default Optional<String> missing() {
         return Optional.empty();
     }
@@ -94,7 +104,17 @@ public interface Cluster {
      * Returns how many messages from one node to another {@link #cut} has dropped since the cluster started. A
      * partition is verified only if this count increases.
      */
+    default long droppedMessages(String from, String to) {
+        return lost(from, to);
+    }
+
+    /**
+     * Former name of {@link #droppedMessages}, which calls this method unless it is overridden.
+     *
+     * @deprecated override {@link #droppedMessages} instead
+     */
+    @Deprecated
     default long lost(String from, String to) {
-        throw new UnsupportedOperationException("lost");
+        throw new UnsupportedOperationException("droppedMessages");
     }
 }

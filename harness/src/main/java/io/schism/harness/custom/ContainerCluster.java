@@ -22,6 +22,13 @@ public abstract class ContainerCluster implements Cluster {
         this.containers = List.copyOf(containers);
     }
 
+    // The check stays under the former name, so that it also applies to subclasses that override or call that method.
+    /**
+     * Provides the default {@link #unsupportedReason}: no container engine is reachable.
+     *
+     * @deprecated override {@link #unsupportedReason} instead
+     */
+    @Deprecated
     @Override
     public Optional<String> missing() {
         return DockerClientFactory.instance().isDockerAvailable()

@@ -15,10 +15,11 @@ final class CustomFaults {
     private static final Map<String, List<String>> METHODS = Map.of(
             "kill", List.of("kill", "restart", "ready"),
             "pause", List.of("pause", "resume", "ready"),
-            "partition", List.of("cut", "heal", "lost"));
+            "partition", List.of("cut", "heal", "droppedMessages"));
 
-    /** The deprecated name of {@link Cluster#heal}, which existing plug-ins still override. */
-    private static final String HEAL_ALIAS = "mend";
+    /** The current name of each deprecated method that enables a feature. Existing plug-ins still override them. */
+    private static final Map<String, String> ALIASES =
+            Map.of("mend", "heal", "lost", "droppedMessages", "copy", "stateHash");
 
     private CustomFaults() {}
 
@@ -68,7 +69,7 @@ final class CustomFaults {
      *
      * @param leader whether the fault also needs the cluster to report its leader
      */
-    static Optional<String> missing(ProcessCluster cluster, boolean leader, String... methods) {
+    static Optional<String> unsupportedReason(ProcessCluster cluster, boolean leader, String... methods) {
         List<String> missing = new ArrayList<>(List.of(methods));
         missing.removeIf(method -> isImplemented(cluster, method));
         if (leader && cluster.roles().isEmpty() && !isImplemented(cluster, "leader")) {
@@ -101,7 +102,7 @@ final class CustomFaults {
         }
     }
 
-    /** Joins method names as in {@code cut(), heal() and lost()}. */
+    /** Joins method names as in {@code cut(), heal() and droppedMessages()}. */
     private static String enumerate(List<String> methods) {
         int last = methods.size() - 1;
         return (last == 0 ? "" : String.join("(), ", methods.subList(0, last)) + "() and ") + methods.get(last) + "()";
@@ -111,18 +112,18 @@ final class CustomFaults {
         return Arrays.stream(cluster.getClass().getMethods())
                 .anyMatch(each -> each.getName().equals(method.getName())
                         && Arrays.equals(each.getParameterTypes(), method.getParameterTypes())
-                        && each.getDeclaringClass() != Cluster.class);
-    }
-
-    private static boolean isImplemented(Cluster cluster, String method) {
-        return Arrays.stream(cluster.getClass().getMethods())
-                .anyMatch(each -> canonicalName(each).equals(method)
                         && each.getDeclaringClass() != Cluster.class
                         && each.getDeclaringClass() != ProcessCluster.class);
     }
 
+    /** Checks whether the cluster overrides a method or its alias. An overload with other parameters does not count. */
+    private static boolean isImplemented(Cluster cluster, String name) {
+        return Arrays.stream(ProcessCluster.class.getMethods()) // includes the methods of Cluster
+                .anyMatch(method -> canonicalName(method).equals(name) && overrides(cluster, method));
+    }
+
     private static String canonicalName(Method method) {
-        return method.getName().equals(HEAL_ALIAS) ? "heal" : method.getName();
+        return ALIASES.getOrDefault(method.getName(), method.getName());
     }
 
     /** Returns the partition shapes between nodes. The harness cannot partition user-defined clients. */

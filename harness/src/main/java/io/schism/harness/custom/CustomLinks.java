@@ -31,7 +31,7 @@ final class CustomLinks implements NetworkControl {
     @Override
     public synchronized ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
         List<Link> cutLinks = new ArrayList<>();
-        long lostBefore = lost(links);
+        long droppedBefore = droppedMessages(links);
         try {
             for (Link link : links) {
                 cutLinks.add(link); // added first, so that a failed cut is also rolled back
@@ -48,7 +48,7 @@ final class CustomLinks implements NetworkControl {
         return new ActiveLinkImpairment() {
             @Override
             public long affected() {
-                return lost(links) - lostBefore;
+                return droppedMessages(links) - droppedBefore;
             }
 
             @Override
@@ -88,9 +88,10 @@ final class CustomLinks implements NetworkControl {
         cuts.merge(link, -1, Integer::sum);
     }
 
-    private long lost(Collection<Link> links) {
+    private long droppedMessages(Collection<Link> links) {
         return links.stream()
-                .mapToLong(link -> cluster.lost(link.from().name(), link.to().name()))
+                .mapToLong(link ->
+                        cluster.droppedMessages(link.from().name(), link.to().name()))
                 .sum();
     }
 }

@@ -68,7 +68,7 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
 
     @Override
     public TestedSystem create(SystemOptions options) {
-        cluster.missing().ifPresent(reason -> {
+        cluster.unsupportedReason().ifPresent(reason -> {
             throw new EnvironmentException(name + " cannot run here: " + reason);
         });
         Settings settings = Settings.of(settings(), options.settings());

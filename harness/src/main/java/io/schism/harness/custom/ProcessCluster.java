@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
  *         return List.of("my-store", "--id", node.name(), "--data", node.data(),
  *                 "--listen", node.peerAddress(), "--clients", node.clientAddress(),
- *                 "--peers", String.join(",", all.stream().map(ProcessNode::reachedAt).toList()));
+ *                 "--peers", String.join(",", all.stream().map(ProcessNode::advertisedAddress).toList()));
  *     }
  *
  *     public ClusterClient client() {
@@ -93,9 +93,9 @@ public abstract class ProcessCluster implements Cluster {
     }
 
     /**
-     * Returns this node's view of the membership as advertised addresses ({@link ProcessNode#reachedAt}). Required,
-     * with {@link #roles} and {@link #changeMembers}, for the {@code membership}, {@code wipe} and {@code corrupt-file}
-     * faults.
+     * Returns this node's view of the membership as advertised addresses ({@link ProcessNode#advertisedAddress}).
+     * Required, with {@link #roles} and {@link #changeMembers}, for the {@code membership}, {@code wipe} and
+     * {@code corrupt-file} faults.
      */
     public List<String> members(String node) throws Exception {
         throw new UnsupportedOperationException("members");
@@ -125,16 +125,35 @@ public abstract class ProcessCluster implements Cluster {
      * Returns the log index and state hash of a replica. All replicas must be equal at the end of the run. Called once
      * per second, so the hash should be cheap. Replicas are not compared by default.
      */
-    public Copy copy(String node) throws Exception {
-        throw new UnsupportedOperationException("copy");
+    public StateHash stateHash(String node) throws Exception {
+        Copy copy = copy(node);
+        return new StateHash(copy.position(), copy.digest());
     }
 
     /**
      * The state of one replica.
      *
-     * @param position the log index, which increases with every change and is equal on all nodes after the same change
-     * @param digest a hash of the state at exactly this index
+     * @param logIndex the log index, which increases with every change and is equal on all nodes after the same change
+     * @param hash a hash of the state at exactly this index
      */
+    public record StateHash(long logIndex, long hash) {}
+
+    /**
+     * Former name of {@link #stateHash}, which calls this method unless it is overridden.
+     *
+     * @deprecated override {@link #stateHash} instead
+     */
+    @Deprecated
+    public Copy copy(String node) throws Exception {
+        throw new UnsupportedOperationException("stateHash");
+    }
+
+    /**
+     * Former name of {@link StateHash}.
+     *
+     * @deprecated use {@link StateHash} instead
+     */
+    @Deprecated
     public record Copy(long position, long digest) {}
 
     /**

@@ -11,17 +11,18 @@ import java.util.List;
  * @param number the node number, starting at 1
  * @param clientPort the port to listen on for clients
  * @param peerPorts the ports to listen on for peers
- * @param reachedPorts the advertised port for each peer port; network faults are injected there
+ * @param advertisedPorts the advertised port for each peer port; network faults are injected there
  * @param data the absolute path of the data directory, which starts empty and survives a kill
  * @param joins whether the node joins a running cluster instead of bootstrapping one; it must then start with an empty
  *     membership and wait for {@link ProcessCluster#changeMembers} to add it
  */
+@SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency
 public record ProcessNode(
         String name,
         int number,
         int clientPort,
         List<Integer> peerPorts,
-        List<Integer> reachedPorts,
+        List<Integer> advertisedPorts,
         String data,
         boolean joins) {
     /** The address to which all ports are bound. */
@@ -52,7 +53,27 @@ public record ProcessNode(
     }
 
     /** Returns the advertised {@code host:port}, which belongs in the peer configuration of every node. */
+    public String advertisedAddress() {
+        return HOST + ":" + advertisedPorts.get(0);
+    }
+
+    /**
+     * Former name of {@link #advertisedAddress}.
+     *
+     * @deprecated use {@link #advertisedAddress} instead
+     */
+    @Deprecated
     public String reachedAt() {
-        return HOST + ":" + reachedPorts.get(0);
+        return advertisedAddress();
+    }
+
+    /**
+     * Former name of {@link #advertisedPorts}.
+     *
+     * @deprecated use {@link #advertisedPorts} instead
+     */
+    @Deprecated
+    public List<Integer> reachedPorts() {
+        return advertisedPorts;
     }
 }

@@ -74,7 +74,7 @@ final class ProcessOperator
 
     @Override
     public Optional<String> unsupportedReason() {
-        return CustomFaults.missing(cluster, true, "members", "changeMembers");
+        return CustomFaults.unsupportedReason(cluster, true, "members", "changeMembers");
     }
 
     @Override
@@ -86,7 +86,7 @@ final class ProcessOperator
 
     private Node nodeAt(String address) {
         return operator.sites().stream()
-                .filter(site -> process(site).reachedAt().equals(address))
+                .filter(site -> process(site).advertisedAddress().equals(address))
                 .map(NodeConfig::node)
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
@@ -127,7 +127,7 @@ final class ProcessOperator
     @Override
     public Optional<String> unsupportedReason(Action action) {
         return action == Action.SNAPSHOT
-                ? CustomFaults.missing(cluster, false, "takeSnapshot")
+                ? CustomFaults.unsupportedReason(cluster, false, "takeSnapshot")
                 : Optional.of("user-defined systems support only snapshot maintenance; use maintenance:snapshot");
     }
 
@@ -138,7 +138,7 @@ final class ProcessOperator
 
     @Override
     public Optional<String> transferUnsupportedReason() {
-        return CustomFaults.missing(cluster, true, "transferLeadership");
+        return CustomFaults.unsupportedReason(cluster, true, "transferLeadership");
     }
 
     @Override

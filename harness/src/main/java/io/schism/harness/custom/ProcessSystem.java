@@ -115,7 +115,7 @@ final class ProcessSystem implements ClusterSystem {
 
     @Override
     public Set<Class<?>> capabilities() {
-        return CustomFaults.missing(cluster, false, "copy").isPresent()
+        return CustomFaults.unsupportedReason(cluster, false, "stateHash").isPresent()
                 ? ClusterSystem.super.capabilities()
                 : Set.of(ClusterClient.class, Replica.class);
     }
@@ -125,7 +125,7 @@ final class ProcessSystem implements ClusterSystem {
         return new CompositeSession(() -> {}, new NodeReplica(node, callDeadline));
     }
 
-    /** Reads a replica's state through {@link ProcessCluster#copy}. */
+    /** Reads a replica's state through {@link ProcessCluster#stateHash}. */
     private final class NodeReplica implements Replica {
         private final Node node;
         private final Duration deadline;
@@ -135,19 +135,19 @@ final class ProcessSystem implements ClusterSystem {
             this.deadline = deadline;
         }
 
-        private ProcessCluster.Copy copy() {
-            return CustomNodes.call(() -> cluster.copy(node.name()), deadline);
+        private ProcessCluster.StateHash stateHash() {
+            return CustomNodes.call(() -> cluster.stateHash(node.name()), deadline);
         }
 
         @Override
         public NodeStatus status() {
-            return NodeStatus.ofRevision(node.name(), copy().position());
+            return NodeStatus.ofRevision(node.name(), stateHash().logIndex());
         }
 
         @Override
-        public Optional<Digest> digest(long position) {
-            ProcessCluster.Copy copy = copy();
-            return copy.position() == position ? Optional.of(new Digest(position, 0, copy.digest())) : Optional.empty();
+        public Optional<Digest> digest(long logIndex) {
+            ProcessCluster.StateHash state = stateHash();
+            return state.logIndex() == logIndex ? Optional.of(new Digest(logIndex, 0, state.hash())) : Optional.empty();
         }
     }
 }

@@ -79,7 +79,7 @@ class ClusterTestTest {
                 Outcome::ok);
         Outcome rejectedOutcome = ClientOutcomes.of(
                 (operation, arguments) -> {
-                    throw NotAppliedException.refused("the transaction was aborted");
+                    throw NotAppliedException.preconditionFailed("the transaction was aborted");
                 },
                 "read",
                 List.of(),
@@ -93,7 +93,8 @@ class ClusterTestTest {
     @Test
     void namesMissingMethodsWhenFaultIsUnsupported() {
         assertThatThrownBy(() -> test(new ToyStore(false)).faults("partition"))
-                .hasMessage("fault partition requires ToyStore to implement cut(), heal() and lost(); see Cluster");
+                .hasMessage(
+                        "fault partition requires ToyStore to implement cut(), heal() and droppedMessages(); see Cluster");
     }
 
     @Test

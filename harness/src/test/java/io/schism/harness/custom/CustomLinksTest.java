@@ -51,7 +51,7 @@ class CustomLinksTest {
             }
 
             @Override
-            public long lost(String from, String to) {
+            public long droppedMessages(String from, String to) {
                 return 0;
             }
         };

@@ -41,7 +41,7 @@ final class FlakyNetwork implements Cluster {
     }
 
     @Override
-    public long lost(String from, String to) {
+    public long droppedMessages(String from, String to) {
         return cut.contains(from + ">" + to) ? lost.incrementAndGet() : 0;
     }
 

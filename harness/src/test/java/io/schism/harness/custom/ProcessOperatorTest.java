@@ -151,13 +151,13 @@ class ProcessOperatorTest {
 
         @Override
         public void changeMembers(String leader, List<ProcessNode> newMembers) {
-            members = newMembers.stream().map(ProcessNode::reachedAt).toList();
+            members = newMembers.stream().map(ProcessNode::advertisedAddress).toList();
             calls.add(leader + ": members " + String.join(",", members));
         }
 
         @Override
-        public Copy copy(String node) {
-            return new Copy(7, -1);
+        public StateHash stateHash(String node) {
+            return new StateHash(7, -1);
         }
     }
 }
