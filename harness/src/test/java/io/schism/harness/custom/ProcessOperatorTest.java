@@ -69,7 +69,7 @@ class ProcessOperatorTest {
                 (proxy, method, arguments) -> method.getName().equals("addNode") ? sites.get(3) : Optional.empty());
         environment = stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "nodes" -> sites.subList(0, 3).stream().map(NodeConfig::node).toList();
-            case "sites" -> sites.subList(0, 3);
+            case "nodeConfigs" -> sites.subList(0, 3);
             case "processes" -> processes;
             case "provisioning" -> Optional.of(provisioning);
             case "hashCode" -> 1;
