@@ -68,7 +68,7 @@ final class ReadinessTest {
         TestedSystem system = stub(TestedSystem.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "name" -> "silent";
             case "healthy" -> false;
-            case "hopeless" -> Optional.empty();
+            case "fatalError" -> Optional.empty();
             default -> throw new UnsupportedOperationException(method.getName());
         });
         Readiness.await(environment, system, SHORT);
