@@ -127,7 +127,7 @@ final class DiskFaultsTest {
                     .settings(Map.of("unsafe-no-fsync", "on"))
                     .seed(seed));
             if (outcome.result().verdict() == Verdict.INVALID) {
-                assertThat(outcome.result().reason()).contains("set-full");
+                assertThat(part(outcome, "set-full").verdict()).isEqualTo(Verdict.INVALID);
                 return;
             }
         }
