@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
-# Runs Schism on a container engine of its own and says what came of it: other network namespace, other folders, other socket; the machine's
-# engine and its rules are not touched. Needs root, dockerd, etcd, nft; half a minute to two minutes a case.
+# Runs Schism against a private Docker daemon with its own network namespace, directories and socket, and prints the
+# result. The host's daemon and firewall rules are not touched. Requires root, dockerd, etcd and nft. Each case takes
+# 30 s to 2 min.
 #
 #   harness/src/test/engine/own-engine.sh [tcp|stop|crash|gone]...
 #
-# tcp: the engine is spoken to at tcp://127.0.0.1:2375, and a whole run must be valid (0).
-# stop: the engine ends in order in mid-run and comes back. crash: it is killed and comes back. gone: it is killed and comes back only after
-# the run. Each of these must end in time with an honest verdict (2, unknown, with a reason).
-# Nothing may be left of any once the engine is back. SCHISM is the program to run, ./schism by default.
+#   tcp    connects to the daemon at tcp://127.0.0.1:2375; the run must be valid (exit code 0)
+#   stop   stops the daemon gracefully during the run and restarts it
+#   crash  kills the daemon during the run and restarts it
+#   gone   kills the daemon and restarts it only after the run
+#
+# The last three must finish in time as unknown (exit code 2), with a reason. No case may leave resources behind once
+# the daemon is back. SCHISM is the program to run (default: ./schism).
 set -euo pipefail
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../../.." && pwd -P)
 if [ -z "${SCHISM_ENGINE_NAMESPACE:-}" ]; then
@@ -19,7 +23,7 @@ export PATH=$PATH:/usr/sbin:/sbin
 schism=${SCHISM:-$home/schism}
 work=$(mktemp -d /tmp/schism-engine-XXXXXX)
 socket=unix://$work/docker.sock
-tcp=tcp://127.0.0.1:2375 # of this network namespace alone
+tcp=tcp://127.0.0.1:2375 # reachable only in this network namespace
 export DOCKER_HOST=$socket
 engine=
 
@@ -37,7 +41,7 @@ engine_start() {
   exit 70
 }
 
-engine_kill() { # its containerd and the shims die with it, as after a crash of the machine's service
+engine_kill() { # also kills containerd and the shims, as a crash of the Docker service would
   kill -9 "$engine" 2>/dev/null || true
   wait "$engine" 2>/dev/null || true
   [ ! -e "$work/exec/containerd/containerd.pid" ] || kill -9 "$(cat "$work/exec/containerd/containerd.pid")" 2>/dev/null || true
@@ -75,7 +79,7 @@ for case in "$@"; do
   host=$socket
   [ "$case" != tcp ] || host=$tcp
   interval=2s
-  [ "$case" != tcp ] || interval=5s # faults on top of each other leave some without proof on a busy machine
+  [ "$case" != tcp ] || interval=5s # on a busy machine, overlapping faults may go unverified
   DOCKER_HOST=$host "$schism" test --env docker --system etcd --nodes 3 --faults partition,kill,pause,clock --fault-interval $interval \
     --time-limit 25s --runs "$work/runs" >"$work/out" 2>&1 </dev/null &
   run=$!

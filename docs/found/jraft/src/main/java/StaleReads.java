@@ -124,10 +124,10 @@ public final class StaleReads {
         long acknowledged = System.nanoTime();
         long last = 0;
         while (System.nanoTime() < end) {
-            long asked = System.nanoTime();
+            long sent = System.nanoTime();
             try {
                 if (old.read().get(500, TimeUnit.MILLISECONDS).equals("old" + round)) {
-                    last = TimeUnit.NANOSECONDS.toMillis(asked - acknowledged) + 1;
+                    last = TimeUnit.NANOSECONDS.toMillis(sent - acknowledged) + 1;
                 }
             } catch (Exception refused) {
                 // The old leader has stepped down.
@@ -174,15 +174,15 @@ public final class StaleReads {
 
     static Path temporary() {
         try {
-            Path folder = Files.createTempDirectory("jraft-");
+            Path directory = Files.createTempDirectory("jraft-");
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                try (Stream<Path> files = Files.walk(folder)) {
+                try (Stream<Path> files = Files.walk(directory)) {
                     files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
                 } catch (java.io.IOException e) {
-                    System.err.println("cannot delete " + folder + ": " + e);
+                    System.err.println("cannot delete " + directory + ": " + e);
                 }
             }));
-            return folder;
+            return directory;
         } catch (java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
@@ -202,13 +202,13 @@ public final class StaleReads {
         }
 
         void start(Configuration members) throws Exception {
-            String folder = Files.createDirectories(DATA.resolve("" + id.getPort())).toString();
+            String directory = Files.createDirectories(DATA.resolve("" + id.getPort())).toString();
             NodeOptions options = new NodeOptions();
             options.setElectionTimeoutMs(ELECTION_MS);
             options.setInitialConf(members);
             options.setFsm(this);
-            options.setLogUri(folder + "/log");
-            options.setRaftMetaUri(folder + "/meta");
+            options.setLogUri(directory + "/log");
+            options.setRaftMetaUri(directory + "/meta");
             if (LEASES) {
                 options.getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased);
             }

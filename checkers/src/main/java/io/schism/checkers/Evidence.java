@@ -1,6 +1,5 @@
 package io.schism.checkers;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.schism.checkers.history.Operation;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A counterexample: one violation, reduced to a size that a person can read. Immutable.
  *
  * @param title the id of the anomaly, such as {@code nonlinearizable}, {@code G-single} or {@code lost-update}
- * @param contradiction a one-sentence description of the violation
+ * @param message a one-sentence description of the violation
  * @param explanation the full explanation in plain text, which may span several lines
  * @param operations a minimal sub-history that shows the violation, in recorded order
  * @param details checker-specific facts, such as the key or the last legal state, as JSON values (null, Boolean,
@@ -25,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record Evidence(
         String title,
-        @JsonProperty("message") String contradiction,
+        String message,
         String explanation,
         List<Operation> operations,
         Map<String, @Nullable Object> details,
         @JsonSetter(nulls = Nulls.SET) @Nullable String drawing) {
     public Evidence {
         Objects.requireNonNull(title, "title");
-        Objects.requireNonNull(contradiction, "contradiction");
+        Objects.requireNonNull(message, "message");
         Objects.requireNonNull(explanation, "explanation");
         operations = List.copyOf(operations);
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details));

@@ -176,7 +176,7 @@ public final class ViolationCollector {
     }
 
     private String reason() {
-        String first = evidence.get(0).contradiction();
+        String first = evidence.get(0).message();
         long others = counts.values().stream().mapToLong(Long::longValue).sum() - 1;
         if (others == 0) {
             return first;

@@ -76,7 +76,7 @@ public final class Bank implements Checker {
         }
         // If the totals disagree, the first read may be the wrong one, so derive no final balances from it.
         if (reads.baseline != null && (initial.isPresent() || reads.lowest == reads.highest)) {
-            new FinalBalances(history, reads.baseline).judge(findings);
+            new FinalBalances(history, reads.baseline).collectViolations(findings);
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("reads", reads.count);
@@ -168,7 +168,7 @@ public final class Bank implements Checker {
                     account, (name, balance) -> balance + (certain ? amount : Math.max(0, amount)));
         }
 
-        void judge(ViolationCollector findings) {
+        void collectViolations(ViolationCollector findings) {
             List<Operation> last = List.of();
             String wrong = null;
             if (lastTransfer == History.NONE) {

@@ -95,8 +95,7 @@ public final class ApiObjects implements Checker {
         for (Evidence each : watch.evidence()) {
             boolean late = each.title().equals("reliable") && cameLater(history, each);
             String title = late ? "early-bookmark" : NAMES.getOrDefault(each.title(), "wrong-event");
-            String description =
-                    each.contradiction().substring(each.contradiction().indexOf(": ") + 2);
+            String description = each.message().substring(each.message().indexOf(": ") + 2);
             String message = label(title) + description + (late ? ", which it delivered later" : "");
             evidence.add(new Evidence(title, message, message, each.operations(), each.details(), each.drawing()));
         }
@@ -104,8 +103,8 @@ public final class ApiObjects implements Checker {
                 ? watch.reason()
                 : watch.reason()
                         .replace(
-                                watch.evidence().get(0).contradiction(),
-                                evidence.get(0).contradiction());
+                                watch.evidence().get(0).message(),
+                                evidence.get(0).message());
         return new CheckResult("watches", watch.verdict(), reason, watch.details(), evidence, List.of());
     }
 

@@ -234,7 +234,7 @@ final class HistoryCheck {
         }
         Evidence evidence = new EvidenceBuilder(history, model, initial, part.key)
                 .of(counterexample, failing, violationReason, before.size(), confirmed, share);
-        return CheckResult.invalid(checker, evidence.contradiction(), details, List.of(evidence));
+        return CheckResult.invalid(checker, evidence.message(), details, List.of(evidence));
     }
 
     /**

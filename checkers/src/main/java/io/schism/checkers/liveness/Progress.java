@@ -103,11 +103,11 @@ final class Progress {
 
     /** Returns whether a kind was tried so often that its lack of a success is no chance. */
     private boolean triedEnough(List<Attempt> ofKind) {
-        List<Attempt> calm = ofKind.stream()
+        List<Attempt> outsideRecovery = ofKind.stream()
                 .filter(attempt -> !recovering().contains(attempt.start()))
                 .toList();
-        return conclusive(calm)
-                && (calm.size() >= MIN_FAILURES || ofKind.stream().noneMatch(Attempt::progressed));
+        return conclusive(outsideRecovery)
+                && (outsideRecovery.size() >= MIN_FAILURES || ofKind.stream().noneMatch(Attempt::progressed));
     }
 
     private Optional<String> noSuccess(String what, Predicate<Attempt> filter) {

@@ -209,7 +209,7 @@ public sealed interface StoreRequest {
         ENTRIES,
         /** Entries without their values (etcd's keys_only). */
         KEYS,
-        /** Only the number of keys (etcd's count_only). */
+        /** Returns only the number of keys (etcd's count_only). */
         COUNT
     }
 

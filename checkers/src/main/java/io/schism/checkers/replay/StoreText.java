@@ -36,24 +36,24 @@ public final class StoreText {
             if (response == null) {
                 return Optional.of(request(parsed));
             }
-            StoreResponse answer = StoreResponse.of(parsed, response);
+            StoreResponse result = StoreResponse.of(parsed, response);
             // Evidence shows an excerpt of a long watch response and counts the other events.
             long omitted = Fields.of(response).number("omitted", 0);
-            Map<String, Object> fields = new HashMap<>(answer.json());
+            Map<String, Object> fields = new HashMap<>(result.json());
             if (omitted > 0) {
                 fields.put("omitted", omitted);
             }
             if (!fields.equals(response)) {
                 return Optional.empty();
             }
-            String revision = answer.revision() == 0
+            String revision = result.revision() == 0
                     ? "ok"
-                    : (answer instanceof StoreResponse.WatchResponse ? "up to revision " : "revision ")
-                            + answer.revision();
-            String body = body(answer);
+                    : (result instanceof StoreResponse.WatchResponse ? "up to revision " : "revision ")
+                            + result.revision();
+            String body = body(result);
             if (omitted > 0) {
-                boolean none = answer instanceof StoreResponse.WatchResponse told
-                        && told.changes().isEmpty();
+                boolean none = result instanceof StoreResponse.WatchResponse watchResponse
+                        && watchResponse.changes().isEmpty();
                 body = (none ? "" : body + ", ") + Formats.count(omitted, none ? "event" : "other event")
                         + " not shown";
             }
@@ -89,11 +89,11 @@ public final class StoreText {
         return request + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")");
     }
 
-    private static String body(StoreResponse answer) {
-        if (answer instanceof StoreResponse.PutResult written) {
+    private static String body(StoreResponse result) {
+        if (result instanceof StoreResponse.PutResult written) {
             return written.previous() == null ? "" : "prev_kv " + written.previous();
         }
-        if (answer instanceof StoreResponse.GetResult found) {
+        if (result instanceof StoreResponse.GetResult found) {
             String count = "count=" + found.count() + (found.more() ? ", more=true" : "");
             if (found.entries().isEmpty()) {
                 return count;
@@ -101,22 +101,22 @@ public final class StoreText {
             boolean complete = found.count() == found.entries().size() && !found.more();
             return list(found.entries(), Entry::toString) + (complete ? "" : ", " + count);
         }
-        if (answer instanceof StoreResponse.DeleteResult deleted) {
+        if (result instanceof StoreResponse.DeleteResult deleted) {
             return "deleted " + Formats.count(deleted.count(), "key") + previous(deleted.previous());
         }
-        if (answer instanceof StoreResponse.TxnResult txn) {
+        if (result instanceof StoreResponse.TxnResult txn) {
             return txn.responses().stream()
                     .map(StoreText::body)
                     .map(step -> step.isEmpty() ? "ok" : step)
                     .collect(Collectors.joining("; ", "succeeded=" + txn.succeeded() + " {", "}"));
         }
-        if (answer instanceof StoreResponse.LeaseResponse leased) {
+        if (result instanceof StoreResponse.LeaseResponse leased) {
             return "lease " + leased.lease() + " (TTL=" + leased.seconds() + " s)";
         }
-        if (answer instanceof StoreResponse.AcquireResponse acquired) {
+        if (result instanceof StoreResponse.AcquireResponse acquired) {
             return acquired.key() + (acquired.created() == 0 ? "" : " (create_revision=" + acquired.created() + ")");
         }
-        if (answer instanceof StoreResponse.WatchResponse events) {
+        if (result instanceof StoreResponse.WatchResponse events) {
             return events.changes().isEmpty()
                     ? "no event"
                     : list(events.changes(), event -> event.event() + " (mod_revision=" + event.modRevision() + ")")

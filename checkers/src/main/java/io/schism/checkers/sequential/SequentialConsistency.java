@@ -70,7 +70,7 @@ public final class SequentialConsistency implements Checker {
                 return CheckResult.valid(name(), VALID);
             }
             return check.violation(meter)
-                    .map(evidence -> CheckResult.invalid(name(), evidence.contradiction(), Map.of(), List.of(evidence)))
+                    .map(evidence -> CheckResult.invalid(name(), evidence.message(), Map.of(), List.of(evidence)))
                     .orElseGet(() -> CheckResult.valid(name(), VALID));
         } catch (NotInModelException | BudgetExceededException cause) {
             return CheckResult.unknown(name(), String.valueOf(cause.getMessage()));

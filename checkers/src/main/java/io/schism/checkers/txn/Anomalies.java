@@ -163,7 +163,7 @@ final class Anomalies {
                 .map(Supplier::get)
                 .toList();
         // Anomaly names alone are hard to interpret, so append the first example.
-        String first = evidence.isEmpty() ? "" : ": " + evidence.get(0).contradiction();
+        String first = evidence.isEmpty() ? "" : ": " + evidence.get(0).message();
         String reason = reason(verdict, violations, reported, boundary) + first + suffix;
         return new CheckResult(checker, verdict, reason, details, evidence, List.of());
     }

@@ -66,7 +66,7 @@ class BankTest {
         assertThat(check(text, new Bank(Optional.empty())).evidence())
                 .singleElement()
                 .satisfies(evidence -> {
-                    assertThat(evidence.contradiction()).endsWith("either may be wrong");
+                    assertThat(evidence.message()).endsWith("either may be wrong");
                     assertThat(evidence.details()).doesNotContainKey("failing");
                 });
     }

@@ -82,7 +82,7 @@ class ClaimsTest {
             CheckResult result = checker.check(history, Budget.ofDefaults());
             List<String> match = result.evidence().isEmpty()
                     ? List.of(result.reason())
-                    : result.evidence().stream().map(Evidence::contradiction).toList();
+                    : result.evidence().stream().map(Evidence::message).toList();
             for (String message : match) {
                 CLAIMS.assertTrue(history, message);
                 kinds.add(message.replaceAll("\\d+", "").replaceAll("(add|element)s", "$1"));

@@ -93,7 +93,7 @@ class EvidenceTest {
     private static Evidence evidence(String model, String lines) {
         CheckResult result = Linearizable.of(Models.named(model)).check(Lines.history(lines), Budget.ofDefaults());
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).isEqualTo(result.evidence().get(0).contradiction());
+        assertThat(result.reason()).isEqualTo(result.evidence().get(0).message());
         return result.evidence().get(0);
     }
 
@@ -113,7 +113,7 @@ class EvidenceTest {
                 0 ok read 7
                 """);
 
-        assertThat(evidence.contradiction())
+        assertThat(evidence.message())
                 .isEqualTo("Not linearizable: read by process 0 (operation 3) returned 7, but 7 was never written");
         assertThat(shown(evidence)).containsExactly("ok write 1", "ok read 7");
         assertThat(evidence.details()).containsEntry("lastState", List.of(1L));
@@ -128,7 +128,7 @@ class EvidenceTest {
                 1 ok read 7
                 """);
 
-        assertThat(evidence.contradiction())
+        assertThat(evidence.message())
                 .isEqualTo(
                         "Aborted read: read by process 1 (operation 3) returned 7, but 7 was never written: write 7 by process 0 (operation 1) failed");
         assertThat(shown(evidence)).containsExactly("fail write 7", "ok read 7");
@@ -143,7 +143,7 @@ class EvidenceTest {
                 1 ok read null @12300
                 """);
 
-        assertThat(evidence.contradiction())
+        assertThat(evidence.message())
                 .isEqualTo(
                         "Stale read: read by process 1 (operation 3) returned null at 12.300 s, but write 3 by process 0"
                                 + " (operation 1) had already succeeded at 12.100 s, and no operation wrote null in between");
@@ -194,7 +194,7 @@ class EvidenceTest {
                 """);
 
         assertThat(shown(evidence)).containsExactly("ok write 7", "ok write 1", "ok cas [7, 5]", "ok read 5");
-        assertThat(evidence.contradiction())
+        assertThat(evidence.message())
                 .endsWith("returned 5, but in every legal order of the operations up to that point, the state is 1");
         assertThat(evidence.details().get("paths")).asInstanceOf(LIST).isNotEmpty();
     }
@@ -215,7 +215,7 @@ class EvidenceTest {
 
         Evidence evidence = evidence("set", lines + "1 invoke read\n1 ok read " + elements);
 
-        assertThat(evidence.contradiction())
+        assertThat(evidence.message())
                 .isEqualTo(
                         "Missing element: read by process 1 (operation 121) returned [0, 1, 2, 3, 4, 5, …] (59 elements),"
                                 + " but add 14 by process 0 (operation 29) had already succeeded, and no operation"

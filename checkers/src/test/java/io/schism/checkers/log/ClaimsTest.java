@@ -118,7 +118,7 @@ class ClaimsTest {
                     history(RandomGeneratorFactory.of("L64X128MixRandom").create(seed));
             for (Evidence evidence :
                     new ReplicatedLog().check(history, Budget.ofDefaults()).evidence()) {
-                CLAIMS.assertTrue(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.message());
                 kinds.add(evidence.title());
             }
         }

@@ -216,11 +216,11 @@ class ClaimsTest {
             History history = Simulation.run(bug, seed, STEPS);
             CheckResult result = new Replay().check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
-                CLAIMS.assertTrue(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.message());
                 messages++;
             }
             if (result.verdict() == Verdict.INVALID) {
-                assertThat(result.reason()).startsWith(result.evidence().get(0).contradiction());
+                assertThat(result.reason()).startsWith(result.evidence().get(0).message());
             }
         }
         assertThat(messages).isPositive();

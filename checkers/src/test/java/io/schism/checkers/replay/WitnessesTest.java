@@ -36,10 +36,10 @@ class WitnessesTest {
                 String shown = evidence.operations().stream()
                         .map(operation -> String.valueOf(operation.value()))
                         .collect(Collectors.joining(" "));
-                REVISION.matcher(evidence.contradiction())
+                REVISION.matcher(evidence.message())
                         .results()
                         .forEach(named -> assertThat(shown)
-                                .as(evidence.contradiction())
+                                .as(evidence.message())
                                 .containsPattern("\\b" + named.group(1) + "\\b"));
                 assertThat(evidence.operations().stream().map(Operation::type))
                         .as("every response comes with its request")

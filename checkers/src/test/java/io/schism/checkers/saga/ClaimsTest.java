@@ -76,8 +76,8 @@ class ClaimsTest {
                     history(RandomGeneratorFactory.of("L64X128MixRandom").create(seed));
             for (Evidence evidence :
                     new Saga().check(history, Budget.ofDefaults()).evidence()) {
-                CLAIMS.assertTrue(history, evidence.contradiction());
-                kinds.add(evidence.contradiction().replaceAll("\\d+|with .* applied", ""));
+                CLAIMS.assertTrue(history, evidence.message());
+                kinds.add(evidence.message().replaceAll("\\d+|with .* applied", ""));
             }
         }
         assertThat(kinds).hasSize(7);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the checkers say of a broken store is true of the whole history. */
+/** Verifies each violation message for a store with a seeded bug against the whole history. */
 class ClaimsTest {
     private static final int SEEDS = 100;
     private static final int OPERATIONS = 60;
@@ -30,10 +30,10 @@ class ClaimsTest {
             .add(
                     "Lost element: final read by process \\d+ at \\S+ s did not return (\\S+), although add"
                             + " by process (\\d+) at \\S+ s had already acknowledged it",
-                    (history, said) -> {
+                    (history, match) -> {
                         List<Call> reads = history.ok("read");
                         Call last = reads.get(reads.size() - 1);
-                        return added(history, said, 1) < last.begin() && !holds(last, said.group(1));
+                        return acknowledgedAt(history, match, 1) < last.begin() && !holds(last, match.group(1));
                     })
             .add(
                     "(?:Lost element|Stale read): read by process (\\d+) at \\S+ s did not return (\\S+), although"
@@ -43,72 +43,72 @@ class ClaimsTest {
                     ClaimsTest::missed)
             .add(
                     "Duplicate element: (\\S+) was dequeued (\\d+) times, but enqueued at most (\\d+) times?",
-                    (history, said) -> taken(history, said.group(1)) == number(said, 2)
+                    (history, match) -> dequeueCount(history, match.group(1)) == number(match, 2)
                             && history.effective("enqueue").stream()
-                                            .filter(value(said.group(1)))
+                                            .filter(value(match.group(1)))
                                             .count()
-                                    == number(said, 3))
+                                    == number(match, 3))
             .add(
                     "Duplicate ID: generate by process (\\d+) at \\S+ s returned (\\S+), which generate"
                             + " by process (\\d+) at \\S+ s had already returned",
-                    (history, said) -> history.ok("generate").stream()
+                    (history, match) -> history.ok("generate").stream()
                                     .filter(call ->
-                                            String.valueOf(call.response()).equals(said.group(2)))
-                                    .filter(by(said, 1).or(by(said, 3)))
+                                            String.valueOf(call.response()).equals(match.group(2)))
+                                    .filter(by(match, 1).or(by(match, 3)))
                                     .count()
                             > 1)
             .add(
                     "Counter out of bounds: read by process (\\d+) at \\S+ s returned (\\S+), expected at (most|least) (\\S+)"
                             + "(?: given the earlier read by process \\d+ at \\S+ s)?",
-                    ClaimsTest::counted)
+                    ClaimsTest::violatesCounterBound)
             .add(
                     "Wrong total: read by process (\\d+) at \\S+ s returned a total of (\\d+), expected (\\d+)(?:.*)",
-                    (history, said) -> history.ok("read").stream()
-                            .filter(by(said, 1))
+                    (history, match) -> history.ok("read").stream()
+                            .filter(by(match, 1))
                             .anyMatch(read -> ((Map<?, ?>) Objects.requireNonNull(read.response()))
                                             .values().stream()
                                                     .mapToLong(held -> (Long) held)
                                                     .sum()
-                                    == number(said, 2)))
+                                    == number(match, 2)))
             .add(
                     "Long fork: \\S+ by process (\\d+) at \\S+ s observed the write of (\\S+) but not (\\S+),"
                             + " while \\S+ by process (\\d+) at \\S+ s observed \\3 but not \\2",
-                    (history, said) -> saw(history, by(said, 1), said.group(2), said.group(3))
-                            && saw(history, by(said, 4), said.group(3), said.group(2)))
+                    (history, match) -> saw(history, by(match, 1), match.group(2), match.group(3))
+                            && saw(history, by(match, 4), match.group(3), match.group(2)))
             .add(
                     "Non-monotonic read: \\S+ by process (\\d+) returned (\\S+)(?: at \\S+ s)?,"
                             + " but \\S+ by process (\\d+) had already returned (\\S+)(?: at \\S+ s)?",
-                    (history, said) -> history.calls().stream()
-                            .filter(by(said, 3))
-                            .filter(call -> String.valueOf(call.response()).equals(said.group(4)))
+                    (history, match) -> history.calls().stream()
+                            .filter(by(match, 3))
+                            .filter(call -> String.valueOf(call.response()).equals(match.group(4)))
                             .anyMatch(high -> history.calls().stream()
-                                    .filter(by(said, 1))
+                                    .filter(by(match, 1))
                                     .anyMatch(low -> low.begin() > high.end()
-                                            && number(said, 2) < number(said, 4)
-                                            && String.valueOf(low.response()).equals(said.group(2)))))
+                                            && number(match, 2) < number(match, 4)
+                                            && String.valueOf(low.response()).equals(match.group(2)))))
             .add(
                     "Lock held twice: process (\\d+) acquired the lock(?: at \\S+ s)?, while process (\\d+) still held it",
                     ClaimsTest::shared)
             .add(
                     "Stale fencing token accepted: process (\\d+) used token (\\d+)(?: at \\S+ s)?,"
                             + " but process (\\d+) had already used token (\\d+)(?: at \\S+ s)?",
-                    (history, said) -> history.calls().stream()
-                            .filter(by(said, 3).and(call -> token(call) == number(said, 4)))
+                    (history, match) -> history.calls().stream()
+                            .filter(by(match, 3).and(call -> token(call) == number(match, 4)))
                             .anyMatch(high -> history.calls().stream()
-                                    .filter(by(said, 1).and(call -> token(call) == number(said, 2)))
-                                    .anyMatch(low -> low.begin() > high.end() && number(said, 2) < number(said, 4))))
+                                    .filter(by(match, 1).and(call -> token(call) == number(match, 2)))
+                                    .anyMatch(low -> low.begin() > high.end() && number(match, 2) < number(match, 4))))
             .add(
                     "Two leaders in term (\\d+): (\\S+) and (\\S+)",
-                    (history, said) -> Stream.of(2, 3)
+                    (history, match) -> Stream.of(2, 3)
                             .allMatch(leader -> history.ok("look").stream()
                                     .map(call -> (Map<?, ?>) Objects.requireNonNull(call.response()))
-                                    .anyMatch(seen -> seen.get("term").equals(number(said, 1))
-                                            && seen.get("leader").equals(said.group(leader)))))
+                                    .anyMatch(seen -> seen.get("term").equals(number(match, 1))
+                                            && seen.get("leader").equals(match.group(leader)))))
             .add(
                     "Lease expired early: read by process (\\d+) did not find the key(?: at \\S+ s)?,"
                             + " with at least (\\d+) ms of the TTL left",
-                    (history, said) -> history.ok("read").stream()
-                            .filter(by(said, 1).and(read -> Boolean.FALSE.equals(read.response())))
+                    (history, match) -> history.ok("read").stream()
+                            .filter(by(match, 1).and(read -> Boolean.FALSE.equals(read.response())))
                             .anyMatch(read -> renewals(history)
                                     .filter(call -> call.end() < read.begin())
                                     .anyMatch(call -> (call.invocation().time()
@@ -116,12 +116,12 @@ class ClaimsTest {
                                                                             .time())
                                                             / MILLI
                                                     + 20
-                                            >= number(said, 2))))
+                                            >= number(match, 2))))
             .add(
                     "Lease expired late: read by process (\\d+) still found the key(?: at \\S+ s)?,"
                             + " at least (\\d+) ms after the lease had ended",
-                    (history, said) -> history.ok("read").stream()
-                            .filter(by(said, 1).and(read -> Boolean.TRUE.equals(read.response())))
+                    (history, match) -> history.ok("read").stream()
+                            .filter(by(match, 1).and(read -> Boolean.TRUE.equals(read.response())))
                             .anyMatch(read -> renewals(history)
                                     .filter(call -> call.begin() < read.end())
                                     .allMatch(call -> (read.invocation().time()
@@ -129,7 +129,7 @@ class ClaimsTest {
                                                                             .time())
                                                             / MILLI
                                                     - 20
-                                            >= number(said, 2))));
+                                            >= number(match, 2))));
 
     static List<Scenario> scenarios() {
         return Scenarios.all();
@@ -138,18 +138,18 @@ class ClaimsTest {
     @ParameterizedTest
     @MethodSource("scenarios")
     void sayWhatIsTrue(Scenario scenario) {
-        int said = 0;
+        int match = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             Store store = scenario.store()
-                    .make(RandomGeneratorFactory.of("L64X128MixRandom").create(seed + 1_000_000), 0.2);
-            History history = Clients.run(seed, OPERATIONS, store, scenario.generator(), scenario.finals());
+                    .create(RandomGeneratorFactory.of("L64X128MixRandom").create(seed + 1_000_000), 0.2);
+            History history = Clients.run(seed, OPERATIONS, store, scenario.generator(), scenario.finalRequests());
             CheckResult result = scenario.checker().check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
-                CLAIMS.assertTrue(history, evidence.contradiction());
-                said++;
+                CLAIMS.assertTrue(history, evidence.message());
+                match++;
             }
             if (result.verdict() == Verdict.INVALID) {
-                assertThat(result.reason()).startsWith(result.evidence().get(0).contradiction());
+                assertThat(result.reason()).startsWith(result.evidence().get(0).message());
                 assertThat(result.firstViolationTime().orElseThrow())
                         .isLessThanOrEqualTo(result.evidence().stream()
                                 .mapToLong(each -> each.completedAt().orElseThrow())
@@ -157,15 +157,15 @@ class ClaimsTest {
                                 .orElseThrow());
             }
         }
-        assertThat(said).isGreaterThan(0);
+        assertThat(match).isGreaterThan(0);
     }
 
-    private static long number(Matcher said, int group) {
-        return Long.parseLong(said.group(group));
+    private static long number(Matcher match, int group) {
+        return Long.parseLong(match.group(group));
     }
 
-    private static Predicate<Call> by(Matcher said, int group) {
-        return call -> call.invocation().process() == number(said, group);
+    private static Predicate<Call> by(Matcher match, int group) {
+        return call -> call.invocation().process() == number(match, group);
     }
 
     private static Predicate<Call> value(String text) {
@@ -177,34 +177,34 @@ class ClaimsTest {
                 .stream().anyMatch(each -> String.valueOf(each).equals(element));
     }
 
-    /** When the element was acknowledged. */
-    private static long added(CallHistory history, Matcher said, int elementGroup) {
+    /** Returns the time at which the element's add was acknowledged. */
+    private static long acknowledgedAt(CallHistory history, Matcher match, int elementGroup) {
         return history.ok("add").stream()
-                .filter(value(said.group(elementGroup)).and(by(said, elementGroup + 1)))
+                .filter(value(match.group(elementGroup)).and(by(match, elementGroup + 1)))
                 .mapToLong(Call::end)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static boolean missed(CallHistory history, Matcher said) {
-        long known = said.group(3) != null
-                ? added(history, said, 2)
+    private static boolean missed(CallHistory history, Matcher match) {
+        long known = match.group(3) != null
+                ? acknowledgedAt(history, match, 2)
                 : history.ok("read").stream()
-                        .filter(by(said, 4).and(read -> holds(read, said.group(2))))
+                        .filter(by(match, 4).and(read -> holds(read, match.group(2))))
                         .mapToLong(Call::end)
                         .min()
                         .orElseThrow();
         List<Call> missing = history.ok("read").stream()
-                .filter(by(said, 1).and(read -> read.begin() > known && !holds(read, said.group(2))))
+                .filter(by(match, 1).and(read -> read.begin() > known && !holds(read, match.group(2))))
                 .toList();
         boolean later = missing.stream()
                 .anyMatch(read -> history.ok("read").stream()
-                        .anyMatch(other -> other.end() > read.begin() && holds(other, said.group(2))));
+                        .anyMatch(other -> other.end() > read.begin() && holds(other, match.group(2))));
         return !missing.isEmpty()
-                && (said.group(5) == null || later == said.group(5).contains("concurrent"));
+                && (match.group(5) == null || later == match.group(5).contains("concurrent"));
     }
 
-    private static long taken(CallHistory history, String element) {
+    private static long dequeueCount(CallHistory history, String element) {
         return history.ok("dequeue").stream()
                         .filter(call -> String.valueOf(call.response()).equals(element))
                         .count()
@@ -213,26 +213,26 @@ class ClaimsTest {
                         .count();
     }
 
-    /** What bounds the counter is known from the adds, or from an earlier read and the adds after it. */
-    private static boolean counted(CallHistory history, Matcher said) {
-        int up = said.group(3).equals("most") ? 1 : -1;
-        long bound = up * number(said, 4);
+    /** Verifies the reported bound, which follows from all adds, or from an earlier read and the adds after it. */
+    private static boolean violatesCounterBound(CallHistory history, Matcher match) {
+        int up = match.group(3).equals("most") ? 1 : -1;
+        long bound = up * number(match, 4);
         return history.ok("read").stream()
-                .filter(by(said, 1).and(read -> String.valueOf(read.response()).equals(said.group(2))))
+                .filter(by(match, 1).and(read -> String.valueOf(read.response()).equals(match.group(2))))
                 .anyMatch(read -> {
-                    long tightest = adds(history, up, -1, read);
+                    long tightest = maxChange(history, up, -1, read);
                     for (Call earlier : history.ok("read")) {
                         if (earlier.end() < read.begin()) {
                             long seen = up * (Long) Objects.requireNonNull(earlier.response());
-                            tightest = Math.min(tightest, seen + adds(history, up, earlier.begin(), read));
+                            tightest = Math.min(tightest, seen + maxChange(history, up, earlier.begin(), read));
                         }
                     }
-                    return bound >= tightest && up * number(said, 2) > bound;
+                    return bound >= tightest && up * number(match, 2) > bound;
                 });
     }
 
-    /** The most that adds can have made between an operation and the end of a read; downwards for -1. */
-    private static long adds(CallHistory history, int up, long since, Call read) {
+    /** Returns the largest possible increase ({@code up} is 1) or decrease (-1) from {@code since} to the read. */
+    private static long maxChange(CallHistory history, int up, long since, Call read) {
         long sum = 0;
         for (Call add : history.effective("add")) {
             long amount = up * (Long) Objects.requireNonNull(add.invocation().value());
@@ -245,18 +245,18 @@ class ClaimsTest {
 
     private static boolean saw(CallHistory history, Predicate<Call> who, String there, String missing) {
         return history.calls().stream().filter(who.and(Call::ok)).anyMatch(call -> {
-            String answer = String.valueOf(call.response());
-            return answer.matches(".*\\[r, " + there + ", [^n].*") && answer.contains("[r, " + missing + ", null]");
+            String response = String.valueOf(call.response());
+            return response.matches(".*\\[r, " + there + ", [^n].*") && response.contains("[r, " + missing + ", null]");
         });
     }
 
-    private static boolean shared(CallHistory history, Matcher said) {
+    private static boolean shared(CallHistory history, Matcher match) {
         return history.ok("acquire").stream()
-                .filter(by(said, 1))
+                .filter(by(match, 1))
                 .anyMatch(second -> history.ok("acquire").stream()
-                        .filter(by(said, 2).and(first -> first.end() < second.end()))
+                        .filter(by(match, 2).and(first -> first.end() < second.end()))
                         .anyMatch(first -> history.calls().stream()
-                                .filter(by(said, 2)
+                                .filter(by(match, 2)
                                         .and(call -> call.invocation().f().equals("release")))
                                 .noneMatch(
                                         release -> release.begin() > first.end() && release.begin() < second.end())));

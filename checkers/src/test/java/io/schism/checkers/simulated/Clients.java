@@ -12,9 +12,9 @@ import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Concurrent clients of a store, simulated: each operation takes effect at one instant between invocation and completion. A tenth end
- * {@code info}: half of these take effect, perhaps long after the client gave up. So the history is what a correct system allows whenever the
- * store is correct.
+ * Simulates concurrent clients of a store. Each operation takes effect at one instant between its invocation and its
+ * completion. One in ten ends as {@code info}; half of those take effect, possibly long after the timeout. The history
+ * is therefore valid whenever the store is correct.
  */
 public final class Clients {
     private static final int PROCESSES = 5;
@@ -30,7 +30,7 @@ public final class Clients {
     private long numbers;
     private long last;
 
-    /** What a client asks. */
+    /** A client request. */
     public record Request(String f, @Nullable Object value) {}
 
     private record Event(long time, long number, Runnable action) {}
@@ -41,9 +41,9 @@ public final class Clients {
     }
 
     /**
-     * A history of this many operations, then the final ones, one after another, once everybody else is done.
+     * Returns a history of {@code count} concurrent operations, followed by the final requests in sequence.
      *
-     * @param generator makes the next request
+     * @param generator generates the next request
      */
     public static History run(
             long seed, int count, Store store, Function<RandomGenerator, Request> generator, List<Request> finals) {
@@ -94,7 +94,7 @@ public final class Clients {
             long completion = soon(effect);
             if (unknown) {
                 if (random.nextBoolean()) {
-                    at(last + random.nextLong(20 * MILLI), () -> quietly(request));
+                    at(last + random.nextLong(20 * MILLI), () -> applyIgnoringResult(request));
                 }
                 at(completion, () -> {
                     record(number, Operation.Type.INFO, request, request.value());
@@ -107,24 +107,24 @@ public final class Clients {
         });
     }
 
-    private void quietly(Request request) {
+    private void applyIgnoringResult(Request request) {
         try {
-            store.ask(request.f(), request.value(), last);
+            store.apply(request.f(), request.value(), last);
         } catch (Store.RefusedException e) {
-            // nobody is there to be told
+            // The client has already timed out, so it never sees the failure.
         }
     }
 
     private void effect(int number, Request request, long completion, Runnable then) {
         Operation.Type type = Operation.Type.OK;
-        Object answer = request.value();
+        Object response = request.value();
         try {
-            answer = store.ask(request.f(), request.value(), last);
+            response = store.apply(request.f(), request.value(), last);
         } catch (Store.RefusedException e) {
             type = Operation.Type.FAIL;
         }
         Operation.Type outcome = type;
-        Object value = answer;
+        Object value = response;
         at(completion, () -> {
             record(number, outcome, request, value);
             then.run();

@@ -6,26 +6,26 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * A checker, clients, and a store that can be broken.
+ * A checker with its clients and a store that has a seeded bug.
  *
- * @param checker who judges
- * @param store makes a fresh store; broken in its one way with the probability given, whenever it could be
- * @param generator makes requests
- * @param finals requests at the end
+ * @param checker the checker under test
+ * @param store creates an empty store whose bug triggers with the given probability at each opportunity
+ * @param generator generates requests
+ * @param finalRequests the requests to send after all others have completed
  */
 public record Scenario(
         Checker checker,
-        StoreMaker store,
+        StoreFactory store,
         Function<RandomGenerator, Clients.Request> generator,
-        List<Clients.Request> finals) {
+        List<Clients.Request> finalRequests) {
     @Override
     public String toString() {
         return checker.name();
     }
 
-    /** Makes a fresh store. */
+    /** Creates an empty store. */
     @FunctionalInterface
-    public interface StoreMaker {
-        Store make(RandomGenerator random, double broken);
+    public interface StoreFactory {
+        Store create(RandomGenerator random, double bugProbability);
     }
 }

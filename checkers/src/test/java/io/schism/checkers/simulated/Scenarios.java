@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** One scenario for each checker of this module that judges what clients of a store see. */
+/** Provides one scenario for each checker in this module that checks a store's client history. */
 public final class Scenarios {
     private static final long MILLI = 1_000_000;
 
@@ -51,12 +51,12 @@ public final class Scenarios {
                 new Scenario(new MutualExclusion(), Scenarios::lock, lockCalls(), List.of()),
                 new Scenario(new Fencing(), Scenarios::fenced, fencedCalls(), List.of()),
                 new Scenario(new Election(), Scenarios::election, random -> new Request("look", null), List.of()),
-                lease(0.3, calmLeaseCalls()),
-                lease(3, calmLeaseCalls()));
+                lease(0.3, sparseLeaseCalls()),
+                lease(3, sparseLeaseCalls()));
     }
 
-    /** Where so much is unknown that a conviction is a matter of luck, but must never be wrong. */
-    public static List<Scenario> confused() {
+    /** Returns scenarios so indeterminate that the bug may go undetected. False positives are still forbidden. */
+    public static List<Scenario> ambiguous() {
         return List.of(lease(0.3, leaseCalls()));
     }
 
@@ -65,26 +65,26 @@ public final class Scenarios {
         return random -> random.nextInt(3) > 0 ? new Request("add", next.incrementAndGet()) : new Request("read", null);
     }
 
-    /** Broken: an acknowledged add is forgotten. */
-    private static Store forgetfulSet(RandomGenerator random, double broken) {
+    /** Seeded bug: an acknowledged add is lost. */
+    private static Store forgetfulSet(RandomGenerator random, double bugProbability) {
         List<Object> elements = new ArrayList<>();
         return (f, value, time) -> {
-            if (f.equals("add") && random.nextDouble() >= broken) {
+            if (f.equals("add") && random.nextDouble() >= bugProbability) {
                 elements.add(value);
             }
             return f.equals("add") ? value : new ArrayList<>(elements);
         };
     }
 
-    /** Broken: a read lacks what was added last. */
-    private static Store staleSet(RandomGenerator random, double broken) {
+    /** Seeded bug: a read misses the latest element. */
+    private static Store staleSet(RandomGenerator random, double bugProbability) {
         List<Object> elements = new ArrayList<>();
         return (f, value, time) -> {
             if (f.equals("add")) {
                 elements.add(value);
                 return value;
             }
-            int missing = random.nextDouble() < broken ? 5 : 0;
+            int missing = random.nextDouble() < bugProbability ? 5 : 0;
             return new ArrayList<>(elements.subList(0, Math.max(0, elements.size() - missing)));
         };
     }
@@ -95,8 +95,8 @@ public final class Scenarios {
                 random.nextInt(5) > 0 ? new Request("enqueue", next.incrementAndGet()) : new Request("dequeue", null);
     }
 
-    /** Broken: an element stays in the queue when it is taken. */
-    private static Store queue(RandomGenerator random, double broken) {
+    /** Seeded bug: an element stays in the queue after it is dequeued. */
+    private static Store queue(RandomGenerator random, double bugProbability) {
         Deque<Object> queue = new ArrayDeque<>();
         return (f, value, time) -> {
             if (f.equals("enqueue")) {
@@ -108,25 +108,25 @@ public final class Scenarios {
                 queue.clear();
                 return all;
             }
-            return random.nextDouble() < broken ? queue.peek() : queue.poll();
+            return random.nextDouble() < bugProbability ? queue.peek() : queue.poll();
         };
     }
 
-    /** Broken: the number is not counted up. */
-    private static Store ids(RandomGenerator random, double broken) {
+    /** Seeded bug: the counter is not incremented, so an ID repeats. */
+    private static Store ids(RandomGenerator random, double bugProbability) {
         AtomicLong next = new AtomicLong();
-        return (f, value, time) -> random.nextDouble() < broken ? next.get() : next.incrementAndGet();
+        return (f, value, time) -> random.nextDouble() < bugProbability ? next.get() : next.incrementAndGet();
     }
 
     private static Function<RandomGenerator, Request> counterCalls() {
         return random -> random.nextBoolean() ? new Request("add", random.nextLong(-3, 5)) : new Request("read", null);
     }
 
-    /** Broken: an acknowledged addition is lost, and others are made twice. */
-    private static Store counter(RandomGenerator random, double broken) {
+    /** Seeded bug: an acknowledged add is lost or applied twice. */
+    private static Store counter(RandomGenerator random, double bugProbability) {
         AtomicLong counter = new AtomicLong();
         return (f, value, time) -> {
-            if (f.equals("add") && random.nextDouble() >= broken) {
+            if (f.equals("add") && random.nextDouble() >= bugProbability) {
                 counter.addAndGet((Long) value);
             } else if (f.equals("add")) {
                 counter.addAndGet(100);
@@ -145,8 +145,8 @@ public final class Scenarios {
                                 : List.of("b", "a", random.nextLong(30)));
     }
 
-    /** Broken: money arrives that was not taken. */
-    private static Store bank(RandomGenerator random, double broken) {
+    /** Seeded bug: a transfer credits one account without debiting the other. */
+    private static Store bank(RandomGenerator random, double bugProbability) {
         Map<Object, Long> accounts = new LinkedHashMap<>(Map.of("a", 50L, "b", 50L));
         return (f, value, time) -> {
             if (f.equals("read")) {
@@ -157,7 +157,7 @@ public final class Scenarios {
             if (accounts.get(transfer.get(0)) < amount) {
                 throw new Store.RefusedException();
             }
-            if (random.nextDouble() >= broken) {
+            if (random.nextDouble() >= bugProbability) {
                 accounts.merge(transfer.get(0), -amount, Long::sum);
             }
             accounts.merge(transfer.get(1), amount, Long::sum);
@@ -181,12 +181,12 @@ public final class Scenarios {
         };
     }
 
-    /** Broken: a read misses one of the keys. */
-    private static Store forks(RandomGenerator random, double broken) {
+    /** Seeded bug: a read misses one of the keys. */
+    private static Store forks(RandomGenerator random, double bugProbability) {
         Map<Object, Object> keys = new HashMap<>();
         return (f, value, time) -> {
             List<List<?>> steps = new ArrayList<>();
-            boolean miss = random.nextDouble() < broken;
+            boolean miss = random.nextDouble() < bugProbability;
             int missed = random.nextInt(3);
             for (Object step : (List<?>) value) {
                 List<?> one = (List<?>) step;
@@ -201,14 +201,15 @@ public final class Scenarios {
     }
 
     private static Scenario monotonic(Monotonic.Scope scope) {
-        Scenario.StoreMaker maker = (random, broken) -> {
+        Scenario.StoreFactory factory = (random, bugProbability) -> {
             AtomicLong value = new AtomicLong();
-            return (f, given, time) ->
-                    f.equals("inc") ? value.incrementAndGet() : value.get() - (random.nextDouble() < broken ? 20 : 0);
+            return (f, given, time) -> f.equals("inc")
+                    ? value.incrementAndGet()
+                    : value.get() - (random.nextDouble() < bugProbability ? 20 : 0);
         };
         return new Scenario(
                 new Monotonic(scope),
-                maker,
+                factory,
                 random -> new Request(random.nextBoolean() ? "inc" : "read", null),
                 List.of());
     }
@@ -217,14 +218,14 @@ public final class Scenarios {
         return random -> new Request(random.nextInt(3) > 0 ? "acquire" : "release", null);
     }
 
-    /** The lock is given once and never taken back, for the store does not know who asks. Broken: it is given away though it is held. */
-    private static Store lock(RandomGenerator random, double broken) {
+    /** Rejects every release, because the store cannot identify its callers. Seeded bug: grants a held lock. */
+    private static Store lock(RandomGenerator random, double bugProbability) {
         boolean[] held = new boolean[1];
         return (f, value, time) -> {
             if (f.equals("release")) {
                 throw new Store.RefusedException();
             }
-            if (held[0] && random.nextDouble() >= broken) {
+            if (held[0] && random.nextDouble() >= bugProbability) {
                 throw new Store.RefusedException();
             }
             held[0] = true;
@@ -240,8 +241,8 @@ public final class Scenarios {
                         "write", Map.of("token", Math.max(1, tokens.addAndGet(random.nextInt(2)) - random.nextInt(3))));
     }
 
-    /** Broken: what is stale is let in. */
-    private static Store fenced(RandomGenerator random, double broken) {
+    /** Seeded bug: a write with a stale fencing token is accepted. */
+    private static Store fenced(RandomGenerator random, double bugProbability) {
         AtomicLong token = new AtomicLong();
         AtomicLong greatest = new AtomicLong();
         return (f, value, time) -> {
@@ -249,7 +250,7 @@ public final class Scenarios {
                 return token.incrementAndGet();
             }
             long shown = (Long) ((Map<?, ?>) value).get("token");
-            if (shown < greatest.get() && random.nextDouble() >= broken) {
+            if (shown < greatest.get() && random.nextDouble() >= bugProbability) {
                 throw new Store.RefusedException();
             }
             greatest.set(Math.max(greatest.get(), shown));
@@ -257,24 +258,24 @@ public final class Scenarios {
         };
     }
 
-    /** Broken: a node that was deposed still thinks that it leads. */
-    private static Store election(RandomGenerator random, double broken) {
+    /** Seeded bug: a second leader is reported for the same term. */
+    private static Store election(RandomGenerator random, double bugProbability) {
         long[] term = {1, 1};
         return (f, value, time) -> {
             if (random.nextInt(10) == 0) {
                 term[0]++;
                 term[1] = random.nextLong(1, 4);
             }
-            long leader = random.nextDouble() < broken ? 9 : term[1];
+            long leader = random.nextDouble() < bugProbability ? 9 : term[1];
             return Map.of("term", term[0], "leader", "n" + leader, "node", "n1");
         };
     }
 
-    /** Broken: the lease lasts for another time than it should. */
+    /** Seeded bug: the lease lasts {@code factor} times its TTL. */
     private static Scenario lease(double factor, Function<RandomGenerator, Request> calls) {
-        Scenario.StoreMaker maker = (random, broken) -> {
+        Scenario.StoreFactory factory = (random, bugProbability) -> {
             long[] until = {Long.MIN_VALUE};
-            double length = broken > 0 ? factor : 1;
+            double length = bugProbability > 0 ? factor : 1;
             return (f, value, time) -> {
                 boolean alive = time < until[0];
                 switch (f) {
@@ -294,7 +295,7 @@ public final class Scenarios {
             };
         };
         Checker checker = new Lease(Duration.ofMillis(2));
-        return new Scenario(checker, maker, calls, List.of());
+        return new Scenario(checker, factory, calls, List.of());
     }
 
     private static Function<RandomGenerator, Request> leaseCalls() {
@@ -306,8 +307,8 @@ public final class Scenarios {
         };
     }
 
-    /** A grant early on, then seldom a keep-alive, so that the lease runs out while somebody looks. */
-    private static Function<RandomGenerator, Request> calmLeaseCalls() {
+    /** Generates a grant, one keep-alive and many reads, so that the reads observe the lease expiring. */
+    private static Function<RandomGenerator, Request> sparseLeaseCalls() {
         AtomicLong calls = new AtomicLong();
         return random -> {
             long call = calls.getAndIncrement() % 200;

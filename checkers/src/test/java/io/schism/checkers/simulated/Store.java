@@ -2,19 +2,19 @@ package io.schism.checkers.simulated;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that is asked at one instant. */
+/** A simulated store that applies each request atomically. */
 @FunctionalInterface
 public interface Store {
     /**
-     * Takes effect.
+     * Applies a request.
      *
      * @param time the instant, in nanoseconds
-     * @return the answer
-     * @throws RefusedException when it has no effect; the client is told so
+     * @return the response
+     * @throws RefusedException if the store rejects the request, which then has no effect
      */
-    @Nullable Object ask(String f, @Nullable Object value, long time);
+    @Nullable Object apply(String f, @Nullable Object value, long time);
 
-    /** The store refused: a definite failure. */
+    /** Signals a definite failure. */
     final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }

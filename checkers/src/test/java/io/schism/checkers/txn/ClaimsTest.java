@@ -43,7 +43,7 @@ class ClaimsTest {
                     continue;
                 }
                 MessageVerifier claims = new NamedTransactions(evidence.explanation()).claims();
-                for (String clause : evidence.contradiction().split("; (?:yet )?")) {
+                for (String clause : evidence.message().split("; (?:yet )?")) {
                     claims.assertTrue(history, clause);
                     match++;
                 }

@@ -171,7 +171,7 @@ class RwRegisterTest {
 
         assertThat(listed(result, "anomalies")).contains("cyclic-versions");
         assertThat(listed(result, "sources")).containsExactly("wfr-keys");
-        assertThat(result.evidence().get(0).contradiction())
+        assertThat(result.evidence().get(0).message())
                 .isEqualTo("adding the assumption sequential-keys makes the version order of key x cyclic:"
                         + " 1 before 2 (T1 and T2), 2 before 1 (T3 and T4)");
     }

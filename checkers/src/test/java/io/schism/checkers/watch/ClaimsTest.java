@@ -166,7 +166,7 @@ class ClaimsTest {
             History history = WatchSimulationTest.history(seed, bug);
             for (Evidence evidence :
                     new Watch().check(history, Budget.ofDefaults()).evidence()) {
-                CLAIMS.assertTrue(history, evidence.contradiction());
+                CLAIMS.assertTrue(history, evidence.message());
                 messages++;
             }
         }

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 enum Symptom {
     /** A node serves a read from its local state, because the settings ask for that. */
-    LOCAL_READ(Rule.OWN_COPY),
+    LOCAL_READ(Rule.LOCAL_READ),
     /** A leader that has been replaced serves a read. */
-    STALE_LEADER_READ(Rule.DEPOSED_LEADER),
+    STALE_LEADER_READ(Rule.STALE_LEADER),
     /** A stale leader serves a read after delayed heartbeat responses confirm its leadership. */
-    LATE_READ_INDEX(Rule.DEPOSED_LEADER),
+    LATE_READ_INDEX(Rule.STALE_LEADER),
     /** A client acts as the holder of a lock after its lease has expired. */
     EXPIRED_LOCK(Rule.LOST_LOCK),
     /** Acknowledged writes are gone after most nodes lost unsynced data. */
@@ -111,7 +111,7 @@ enum Symptom {
                                             write.invocation().key(),
                                             read.invocation().key()));
         }
-        if (rule != Rule.DEPOSED_LEADER) {
+        if (rule != Rule.STALE_LEADER) {
             return read -> false;
         }
         return read -> {

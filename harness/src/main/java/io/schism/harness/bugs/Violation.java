@@ -18,7 +18,7 @@ record Violation(RunRecord run, Evidence evidence) {
 
     /** Returns its cause if any rule explains it. Takes time in proportion to the history. */
     Optional<Cause> cause() {
-        CheckResult alone = CheckResult.invalid("", evidence.contradiction(), Map.of(), List.of(evidence));
+        CheckResult alone = CheckResult.invalid("", evidence.message(), Map.of(), List.of(evidence));
         long end = run.history().operations().stream()
                 .mapToLong(Operation::time)
                 .max()

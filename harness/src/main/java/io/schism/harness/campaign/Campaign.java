@@ -68,7 +68,7 @@ public final class Campaign {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final List<String> schism;
-    private final CampaignDirectory folder;
+    private final CampaignDirectory campaignDirectory;
     private final Duration budget;
     private final Matrix matrix;
     private final int shard;
@@ -94,7 +94,7 @@ public final class Campaign {
      * gets a sibling directory.
      *
      * @param schism the command that starts Schism, without a subcommand
-     * @param folder the directory of the day's first campaign
+     * @param campaignDirectory the directory of the day's first campaign
      * @param budget the time limit, including time spent before an interruption
      * @param matrix the {@code nightly.yaml}, or empty to test everything
      * @param shard the shard of the plan to run, starting at 1
@@ -106,20 +106,20 @@ public final class Campaign {
      */
     public Campaign(
             List<String> schism,
-            CampaignDirectory folder,
+            CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
             int shard,
             int shards,
             long keep,
             Consumer<String> progress) {
-        this(schism, folder, budget, matrix, shard, shards, keep, progress, System::nanoTime);
+        this(schism, campaignDirectory, budget, matrix, shard, shards, keep, progress, System::nanoTime);
     }
 
     /** Creates a campaign with an injected nanosecond clock. */
     Campaign(
             List<String> schism,
-            CampaignDirectory folder,
+            CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
             int shard,
@@ -127,12 +127,12 @@ public final class Campaign {
             long keep,
             Consumer<String> progress,
             LongSupplier clock) {
-        this(schism, folder, budget, matrix, shard, shards, keep, progress, clock, CampaignTarget::of);
+        this(schism, campaignDirectory, budget, matrix, shard, shards, keep, progress, clock, CampaignTarget::of);
     }
 
     private Campaign(
             List<String> schism,
-            CampaignDirectory folder,
+            CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
             int shard,
@@ -151,15 +151,16 @@ public final class Campaign {
         this.schism = List.copyOf(schism);
         this.shard = shard;
         this.shards = shards;
-        this.folder = MatrixFile.folder(folder, this.matrix);
+        this.campaignDirectory = MatrixFile.directory(campaignDirectory, this.matrix);
         this.budget = budget;
-        this.disk = new DiskBudget(this.folder, keep, progress);
+        this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
-        this.process = new RunProcess(schism, this.folder.path());
-        Duration recorded =
-                this.folder.runs().stream().map(CampaignRun::duration).reduce(Duration.ZERO, Duration::plus);
+        this.process = new RunProcess(schism, this.campaignDirectory.path());
+        Duration recorded = this.campaignDirectory.runs().stream()
+                .map(CampaignRun::duration)
+                .reduce(Duration.ZERO, Duration::plus);
         // A killed campaign may not have stored its latest elapsed time.
-        this.spentBefore = CampaignShard.read(this.folder.path())
+        this.spentBefore = CampaignShard.read(this.campaignDirectory.path())
                 .map(CampaignShard::spent)
                 .filter(spent -> spent.compareTo(recorded) > 0)
                 .orElse(recorded);
@@ -171,14 +172,14 @@ public final class Campaign {
      * @throws RunStoreException if another process is running this campaign
      */
     public CampaignReport run() {
-        try (CampaignDirectory.Lock lock = folder.lock()) {
+        try (CampaignDirectory.Lock lock = campaignDirectory.lock()) {
             return runLocked();
         }
     }
 
     /** Returns the campaign's directory. */
-    public CampaignDirectory folder() {
-        return folder;
+    public CampaignDirectory campaignDirectory() {
+        return campaignDirectory;
     }
 
     /**
@@ -188,10 +189,10 @@ public final class Campaign {
      * @throws IllegalArgumentException if the matrix is invalid
      */
     public static List<String> preview(
-            CampaignDirectory folder, Duration budget, Optional<Path> matrix, Consumer<String> progress) {
+            CampaignDirectory campaignDirectory, Duration budget, Optional<Path> matrix, Consumer<String> progress) {
         return new Campaign(
                         List.of(),
-                        folder,
+                        campaignDirectory,
                         budget,
                         matrix,
                         1,
@@ -205,25 +206,27 @@ public final class Campaign {
 
     private List<String> plan() {
         long runs = hasTimeForRun(Duration.ZERO) ? Math.max(1, left().dividedBy(averageRunDuration())) : 0;
-        return plan(EarlierCampaigns.before(folder)).lines(runs);
+        return plan(EarlierCampaigns.before(campaignDirectory)).lines(runs);
     }
 
     private CampaignPlan plan(EarlierCampaigns earlier) {
-        return new CampaignPlan(targets.stream().filter(CampaignTarget::usable).toList(), earlier, folder.day());
+        return new CampaignPlan(
+                targets.stream().filter(CampaignTarget::usable).toList(), earlier, campaignDirectory.day());
     }
 
     private CampaignReport runLocked() {
         retryIfDiskFull(() -> {
-            matrix.file().write(folder);
-            CampaignTarget.write(targets, folder);
-            share(inProgressStatus()).write(folder);
+            matrix.file().write(campaignDirectory);
+            CampaignTarget.write(targets, campaignDirectory);
+            share(inProgressStatus()).write(campaignDirectory);
         });
-        EarlierCampaigns earlier = EarlierCampaigns.before(folder);
+        EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         CampaignPlan plan = plan(earlier);
         Set<Integer> completedNumbers =
-                folder.runs().stream().map(CampaignRun::number).collect(Collectors.toSet());
+                campaignDirectory.runs().stream().map(CampaignRun::number).collect(Collectors.toSet());
         if (!completedNumbers.isEmpty()) {
-            progress.accept("resuming after " + Formats.count(folder.runs().size(), "run") + " of this campaign");
+            progress.accept(
+                    "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
         canary();
         CampaignReport report = report(plan, earlier, inProgressStatus());
@@ -234,7 +237,7 @@ public final class Campaign {
             if (plan.number() % shards != shard % shards || completedNumbers.contains(plan.number())) {
                 continue;
             }
-            if (isBackingOff(planned.place())) {
+            if (isBackingOff(planned.target())) {
                 pause(SECOND);
             } else {
                 executeAndRecord(plan.number(), planned);
@@ -266,12 +269,12 @@ public final class Campaign {
             return "no run was executed: " + describeElapsed() + " elapsed, and a run takes about "
                     + Formats.duration(averageRunDuration().toNanos()) + "; increase --budget";
         }
-        return shards > 1 ? "" : matrix.untested(targets, folder.runs());
+        return shards > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
     }
 
     /** Removes the Docker resources of runs that lost their engine, if the engine is reachable again. */
     private void removeLeakedContainers() {
-        List<String> unknownDockerRuns = folder.runs().stream()
+        List<String> unknownDockerRuns = campaignDirectory.runs().stream()
                 .filter(run -> run.arguments().contains("docker") && run.verdict() == Verdict.UNKNOWN)
                 .map(run -> String.valueOf(Path.of(run.directory()).getFileName()))
                 .toList();
@@ -289,14 +292,14 @@ public final class Campaign {
     /** Writes the report and the shard's progress. */
     private CampaignReport report(CampaignPlan plan, EarlierCampaigns earlier, String missing) {
         CampaignReport report = new CampaignReport(
-                folder,
+                campaignDirectory,
                 earlier,
-                plan.coverage(folder.runs()),
+                plan.coverage(campaignDirectory.runs()),
                 Optional.of(missing).filter(text -> !text.isEmpty()),
                 matrix.accept());
         retryIfDiskFull(() -> {
-            folder.write(report);
-            share(missing).write(folder);
+            campaignDirectory.write(report);
+            share(missing).write(campaignDirectory);
         });
         return report;
     }
@@ -316,8 +319,9 @@ public final class Campaign {
     private void canary() {
         PlannedRun planned = new PlannedRun("canary, ratis with read=stale", "register", List.of(), CANARY);
         long previousAttempts =
-                folder.runs().stream().filter(CampaignRun::canary).count();
-        boolean detected = folder.runs().stream().anyMatch(run -> run.canary() && run.verdict() == Verdict.INVALID);
+                campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
+        boolean detected =
+                campaignDirectory.runs().stream().anyMatch(run -> run.canary() && run.verdict() == Verdict.INVALID);
         for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !stopped; i++) {
             detected = executeAndRecord(0, planned).verdict() == Verdict.INVALID;
         }
@@ -325,8 +329,8 @@ public final class Campaign {
 
     private CampaignRun executeAndRecord(int number, PlannedRun planned) {
         Instant started = Instant.now();
-        CampaignRun run = execute(number, planned.withAdaptedRate(folder.runs()), started);
-        retryIfDiskFull(() -> folder.add(run));
+        CampaignRun run = execute(number, planned.withAdaptedRate(campaignDirectory.runs()), started);
+        retryIfDiskFull(() -> campaignDirectory.add(run));
         process.recorded();
         long left = left().toMinutes();
         progress.accept(String.format(
@@ -365,7 +369,7 @@ public final class Campaign {
                 : matrix.limits().exceeded(metrics);
         return new CampaignRun(
                 number,
-                planned.place(),
+                planned.target(),
                 planned.workload(),
                 planned.faults(),
                 process.userArguments(planned.arguments()),
@@ -374,7 +378,9 @@ public final class Campaign {
                 outcome.verdict(),
                 exceeded.map(Matrix.Limits.Exceeded::message).orElse(outcome.reason()),
                 exceeded.map(limit -> "limit: " + limit.id()).orElse(outcome.anomaly()),
-                directory == null ? "" : folder.path().relativize(directory).toString(),
+                directory == null
+                        ? ""
+                        : campaignDirectory.path().relativize(directory).toString(),
                 metrics,
                 directory == null ? List.of() : verifiedFaults(planned, directory),
                 directory == null || number == 0 ? Explanation.NONE : Recognition.of(RunStore.open(directory)));
@@ -389,9 +395,10 @@ public final class Campaign {
         return planned.faults().stream().filter(verified::contains).toList();
     }
 
-    private boolean isBackingOff(String place) {
-        List<CampaignRun> targetRuns =
-                folder.runs().stream().filter(run -> run.target().equals(place)).toList();
+    private boolean isBackingOff(String target) {
+        List<CampaignRun> targetRuns = campaignDirectory.runs().stream()
+                .filter(run -> run.target().equals(target))
+                .toList();
         List<CampaignRun> last =
                 targetRuns.subList(Math.max(0, targetRuns.size() - MAX_CONSECUTIVE_ERRORS), targetRuns.size());
         return last.size() == MAX_CONSECUTIVE_ERRORS
@@ -425,7 +432,7 @@ public final class Campaign {
         try {
             Shrink shrink = new Shrink(
                     schism,
-                    RunStore.open(folder.path().resolve(run.directory())),
+                    RunStore.open(campaignDirectory.path().resolve(run.directory())),
                     share,
                     line -> progress.accept("        " + line));
             shrinking = Optional.of(shrink);
@@ -454,7 +461,7 @@ public final class Campaign {
     }
 
     private Duration averageRunDuration() {
-        List<CampaignRun> runs = folder.runs();
+        List<CampaignRun> runs = campaignDirectory.runs();
         return runs.isEmpty()
                 ? DEFAULT_RUN_DURATION
                 : runs.stream()

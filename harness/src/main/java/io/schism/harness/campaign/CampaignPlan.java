@@ -63,7 +63,7 @@ final class CampaignPlan {
             PlannedRun planned = next();
             lines.add(String.format(
                     "%3d  %-22s %-18s %s",
-                    number, planned.place(), planned.workload(), String.join(" ", planned.faults())));
+                    number, planned.target(), planned.workload(), String.join(" ", planned.faults())));
         }
         return lines;
     }

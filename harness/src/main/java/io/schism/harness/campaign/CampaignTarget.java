@@ -70,7 +70,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
 
     private static List<CampaignTarget> of(Matrix matrix, boolean trusted, Consumer<String> progress) {
         List<CampaignTarget> targets =
-                matrix.places().isEmpty() ? discover(matrix, progress) : named(matrix, trusted, progress);
+                matrix.targets().isEmpty() ? discover(matrix, progress) : named(matrix, trusted, progress);
         targets.stream()
                 .filter(target -> !target.usable())
                 .forEach(target -> progress.accept("skipped " + target.name + ": none of the "
@@ -99,8 +99,8 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
 
     private static List<CampaignTarget> named(Matrix matrix, boolean trusted, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
-        for (int i = 0; i < matrix.places().size(); i++) {
-            Entry entry = matrix.places().get(i);
+        for (int i = 0; i < matrix.targets().size(); i++) {
+            Entry entry = matrix.targets().get(i);
             String pointer = "/targets/" + i;
             boolean probe = trusted || !entry.mayNameExecutables();
             check(entry, pointer, matrix.file(), probe);

@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of("run.json", "verdict.json", "faults.jsonl", "report.html");
 
-    private final CampaignDirectory folder;
+    private final CampaignDirectory campaignDirectory;
     private final long maxBytes;
     private final Consumer<String> progress;
 
     /** Creates a budget of {@code maxBytes} bytes for the directory. */
-    DiskBudget(CampaignDirectory folder, long maxBytes, Consumer<String> progress) {
-        this.folder = folder;
+    DiskBudget(CampaignDirectory campaignDirectory, long maxBytes, Consumer<String> progress) {
+        this.campaignDirectory = campaignDirectory;
         this.maxBytes = maxBytes;
         this.progress = progress;
     }
@@ -33,13 +33,14 @@ final class DiskBudget {
     /** Prunes runs until the directory is within the budget and uses at most half of the space available to it. */
     void enforce() {
         try {
-            long size = size(folder.path());
-            long goal = Math.min(maxBytes, (size + folder.path().toFile().getUsableSpace()) / 2);
-            for (CampaignRun run : folder.runs()) {
+            long size = size(campaignDirectory.path());
+            long goal =
+                    Math.min(maxBytes, (size + campaignDirectory.path().toFile().getUsableSpace()) / 2);
+            for (CampaignRun run : campaignDirectory.runs()) {
                 if (size <= goal) {
                     return;
                 }
-                Path directory = folder.path().resolve(run.directory());
+                Path directory = campaignDirectory.path().resolve(run.directory());
                 if (run.verdict() == Verdict.VALID
                         && !run.hasFailure()
                         && !run.directory().isEmpty()
@@ -48,7 +49,7 @@ final class DiskBudget {
                 }
             }
         } catch (IOException | UncheckedIOException e) {
-            progress.accept("cannot free disk space in " + folder.path() + ": " + e.getMessage());
+            progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
         }
     }
 
@@ -64,8 +65,8 @@ final class DiskBudget {
         return before - size(run);
     }
 
-    private static long size(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static long size(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
             return files.filter(Files::isRegularFile)
                     .mapToLong(file -> file.toFile().length())
                     .sum();

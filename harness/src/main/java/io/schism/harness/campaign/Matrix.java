@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * accept: [ratis-linearizable-reads]
  * }</pre>
  *
- * @param places the targets; empty for all on this machine
+ * @param targets the targets; empty for all on this machine
  * @param workloads the workload names; empty for all
  * @param faults the fault families or variants; empty for all
  * @param limits the service limits that every run must meet
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param file the source file, for error messages
  */
 record Matrix(
-        List<Entry> places,
+        List<Entry> targets,
         List<String> workloads,
         List<String> faults,
         Limits limits,
@@ -57,13 +57,13 @@ record Matrix(
 
     @JsonCreator
     static Matrix of(
-            @JsonProperty("targets") @JsonAlias(Aliases.CAMPAIGN_TARGETS_KEY) @Nullable List<Entry> places,
+            @JsonProperty("targets") @JsonAlias(Aliases.CAMPAIGN_TARGETS_KEY) @Nullable List<Entry> targets,
             @JsonProperty("workloads") @Nullable List<String> workloads,
             @JsonProperty("faults") @Nullable List<String> faults,
             @JsonProperty("limits") @Nullable Limits limits,
             @JsonProperty("accept") @Nullable List<String> accept) {
         Matrix matrix = new Matrix(
-                copy("targets", places),
+                copy("targets", targets),
                 copy("workloads", workloads),
                 copy("faults", faults).stream().map(Aliases::faults).toList(),
                 Objects.requireNonNullElse(limits, Limits.of(null, null, null)),
@@ -251,13 +251,13 @@ record Matrix(
     }
 
     Matrix in(MatrixFile from) {
-        return new Matrix(places, workloads, faults, limits, accept, from);
+        return new Matrix(targets, workloads, faults, limits, accept, from);
     }
 
     /** Describes the named targets, workloads and faults that no run has tested; empty if there are none. */
     String untested(List<CampaignTarget> all, List<CampaignRun> runs) {
         List<String> missing = new ArrayList<>();
-        if (!places.isEmpty()) {
+        if (!targets.isEmpty()) {
             all.stream()
                     .map(CampaignTarget::name)
                     .filter(name -> runs.stream().noneMatch(run -> run.target().equals(name)))
@@ -269,7 +269,7 @@ record Matrix(
                 .forEach(missing::add);
         List<String> unavailable = new ArrayList<>();
         for (String fault : faults) {
-            if (all.stream().filter(CampaignTarget::usable).noneMatch(place -> selectsAny(fault, place.faults()))) {
+            if (all.stream().filter(CampaignTarget::usable).noneMatch(target -> selectsAny(fault, target.faults()))) {
                 unavailable.add(fault);
             } else if (runs.stream().noneMatch(run -> !run.canary() && selectsAny(fault, run.verifiedFaults()))) {
                 missing.add(fault);
@@ -295,7 +295,7 @@ record Matrix(
 
     /** Returns whether both matrices define the same campaign, ignoring {@code accept}. */
     boolean definesSameCampaign(Matrix other) {
-        return places.equals(other.places)
+        return targets.equals(other.targets)
                 && workloads.equals(other.workloads)
                 && faults.equals(other.faults)
                 && limits.equals(other.limits);

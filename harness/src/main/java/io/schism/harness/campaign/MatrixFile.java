@@ -85,29 +85,29 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
     }
 
     /** Returns {@code first} or its first sibling directory that is unused or holds a campaign of this matrix. */
-    static CampaignDirectory folder(CampaignDirectory first, Matrix matrix) {
-        CampaignDirectory folder = first;
-        for (int number = 2; !isUsableFor(folder, matrix); number++) {
-            folder = first.another(number);
+    static CampaignDirectory directory(CampaignDirectory first, Matrix matrix) {
+        CampaignDirectory directory = first;
+        for (int number = 2; !isUsableFor(directory, matrix); number++) {
+            directory = first.another(number);
         }
-        return folder;
+        return directory;
     }
 
     /** Returns whether the directory holds a campaign of this matrix, or no runs. */
-    private static boolean isUsableFor(CampaignDirectory folder, Matrix matrix) {
-        return of(folder).definesSameCampaign(matrix) || folder.runs().isEmpty();
+    private static boolean isUsableFor(CampaignDirectory directory, Matrix matrix) {
+        return of(directory).definesSameCampaign(matrix) || directory.runs().isEmpty();
     }
 
     /** Returns the matrix of the campaign in this directory. */
-    static Matrix of(CampaignDirectory folder) {
-        Path copy = folder.path().resolve(COPY);
+    static Matrix of(CampaignDirectory directory) {
+        Path copy = directory.path().resolve(COPY);
         return Files.exists(copy) ? read(copy) : Matrix.ALL;
     }
 
     /** Copies the file into the campaign's directory. */
-    void write(CampaignDirectory folder) {
+    void write(CampaignDirectory directory) {
         if (!text.isEmpty()) {
-            folder.write(COPY, text);
+            directory.write(COPY, text);
         }
     }
 

@@ -44,7 +44,7 @@ public final class MergedCampaign {
         for (int i = 0; i < shardDirectories.size(); i++) {
             Path part = shardDirectories.get(i);
             CampaignTarget.read(part)
-                    .forEach(place -> targets.merge(place.name(), place, MergedCampaign::mergeTargets));
+                    .forEach(target -> targets.merge(target.name(), target, MergedCampaign::mergeTargets));
             for (CampaignRun run : CampaignDirectory.at(part).runs()) {
                 if (!seen.add(identity(run))) {
                     throw new IllegalArgumentException(

@@ -9,12 +9,12 @@ import java.util.List;
 /**
  * The specification of one run in a campaign. Immutable.
  *
- * @param place the name of the target
+ * @param target the name of the target
  * @param workload the name of the workload
- * @param faults the fault labels, or {@code targeted}
+ * @param faults the fault labels, or {@code "targeted"}
  * @param arguments the command line starting at {@code test}, without {@code --runs}
  */
-record PlannedRun(String place, String workload, List<String> faults, List<String> arguments) {
+record PlannedRun(String target, String workload, List<String> faults, List<String> arguments) {
     private static final List<String> RANDOM_FAULT_OPTIONS =
             List.of("--optional-faults", "--fault-interval", "2s", "--time-limit", "20s");
 
@@ -37,16 +37,16 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
         arguments = List.copyOf(arguments);
     }
 
-    static PlannedRun of(CampaignTarget place, String workload, List<String> faults, long seed) {
+    static PlannedRun of(CampaignTarget target, String workload, List<String> faults, long seed) {
         List<String> arguments = new ArrayList<>(List.of("test"));
-        arguments.addAll(place.options());
+        arguments.addAll(target.options());
         arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
         arguments.addAll(faults.contains(ScenarioScheduler.ID) ? TARGETED_FAULT_OPTIONS : RANDOM_FAULT_OPTIONS);
         if (seed % SELF_CHECK_PERIOD == 0) {
-            arguments.addAll(place.selfChecks());
+            arguments.addAll(target.selfChecks());
         }
         arguments.addAll(List.of("--seed", Long.toString(seed)));
-        return new PlannedRun(place.name(), workload, faults, arguments);
+        return new PlannedRun(target.name(), workload, faults, arguments);
     }
 
     /**
@@ -60,13 +60,13 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
         }
         for (CampaignRun run : runs) {
             double median = run.metrics().getOrDefault(CampaignRun.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
-            if (run.target().equals(place) && run.arguments().contains(RATE)) {
+            if (run.target().equals(target) && run.arguments().contains(RATE)) {
                 rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
             }
         }
         List<String> withRate = new ArrayList<>(arguments);
         withRate.addAll(List.of(RATE, Long.toString(Math.round(rate))));
-        return new PlannedRun(place, workload, faults, withRate);
+        return new PlannedRun(target, workload, faults, withRate);
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.harness.commands;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.bugs.KnownBug.Measured;
@@ -68,7 +67,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
     /** Returns the (lower) median time to the first violation, in seconds from the start of the run. */
     Optional<String> secondsToFirstViolation() {
         List<Long> times = attempts.stream()
-                .flatMap(trial -> trial.contradictedAt().stream().boxed())
+                .flatMap(trial -> trial.firstViolationNanos().stream().boxed())
                 .sorted()
                 .toList();
         return times.isEmpty()
@@ -83,9 +82,9 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
      * @param reason the reason for the verdict, or the error message
      * @param directory the run directory; empty if there is none
      * @param seconds the time from cluster start to verdict
-     * @param contradictedAt the time of the first violation, in nanoseconds into the run; empty if there is none
+     * @param firstViolationNanos the time of the first violation, in nanoseconds into the run; empty if there is none
      */
-    record Trial(int exit, String reason, String directory, long seconds, OptionalLong contradictedAt) {
+    record Trial(int exit, String reason, String directory, long seconds, OptionalLong firstViolationNanos) {
         /** Runs {@code ./schism test}. */
         static Trial of(List<String> arguments, int seed, Path runs) {
             List<String> command = new ArrayList<>(List.of("test"));
@@ -104,7 +103,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
             }
             JsonOutput outcome = Json.read(out.toString(), JsonOutput.class)
                     .orElseThrow(() -> new IllegalStateException("./schism test --json did not write JSON"));
-            Long at = outcome.contradictedAt();
+            Long at = outcome.firstViolationNanos();
             return new Trial(
                     exit,
                     outcome.reason(),
@@ -114,10 +113,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
         }
 
         private record JsonOutput(
-                String reason,
-                String directory,
-
-                @JsonProperty("firstViolationNanos") @Nullable Long contradictedAt) {}
+                String reason, String directory, @Nullable Long firstViolationNanos) {}
 
         boolean isInvalid() {
             return exit == ExitCode.INVALID.number();

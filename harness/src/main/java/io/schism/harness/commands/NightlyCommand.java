@@ -93,7 +93,7 @@ final class NightlyCommand extends Subcommand {
         Campaign campaign = usage(() ->
                 new Campaign(main.relaunchCommand(), directory, budget, matrix, part, parts, limit, out::println));
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
-            return printResult(campaign.folder(), campaign.run(), out);
+            return printResult(campaign.campaignDirectory(), campaign.run(), out);
         }
     }
 

@@ -22,23 +22,23 @@ final class Spellings extends CommandLine {
     @Override
     public ParseResult parseArgs(String... arguments) {
         List<String> typed = List.of(arguments);
-        List<String> words = new ArrayList<>(Aliases.commandLine(typed));
-        int index = Aliases.commandIndex(words);
-        String command = index < words.size() ? words.get(index) : "";
+        List<String> tokens = new ArrayList<>(Aliases.commandLine(typed));
+        int index = Aliases.commandIndex(tokens);
+        String command = index < tokens.size() ? tokens.get(index) : "";
         if (command.equals("help")) {
-            words.remove(index);
-            words.add("--help");
+            tokens.remove(index);
+            tokens.add("--help");
         } else if (command.equals("run")) {
             throw new ParameterException(this, "there is no command run; did you mean test?");
         } else if (!command.equals("maelstrom")) {
-            for (int i = index + 1; i < words.size(); i++) {
+            for (int i = index + 1; i < tokens.size(); i++) {
                 if (valueOf(TIME_LIMIT, typed, i).matches(SECONDS)) {
-                    words.set(i, words.get(i) + "s");
+                    tokens.set(i, tokens.get(i) + "s");
                 }
                 String node = valueOf("--node", typed, i);
-                boolean valueMissing = i == words.size() - 1
+                boolean valueMissing = i == tokens.size() - 1
                         && typed.get(i).equals("--node")
-                        && !words.get(i).equals("--node");
+                        && !tokens.get(i).equals("--node");
                 if (valueMissing || (!node.isEmpty() && !isProgram(node))) {
                     throw new ParameterException(
                             getSubcommands().getOrDefault(command, this),
@@ -46,20 +46,20 @@ final class Spellings extends CommandLine {
                 }
             }
         }
-        return super.parseArgs(words.toArray(String[]::new));
+        return super.parseArgs(tokens.toArray(String[]::new));
     }
 
     /** Returns the value that the word at this index gives to the option, or an empty string. */
-    private static String valueOf(String option, List<String> words, int index) {
-        boolean inline = words.get(index).startsWith(option + "=");
+    private static String valueOf(String option, List<String> arguments, int index) {
+        boolean inline = arguments.get(index).startsWith(option + "=");
         int start = inline ? index : index - 1;
-        if (start > 0 && words.get(start - 1).equals("--arg")) {
+        if (start > 0 && arguments.get(start - 1).equals("--arg")) {
             return "";
         }
         if (inline) {
-            return words.get(index).substring(option.length() + 1);
+            return arguments.get(index).substring(option.length() + 1);
         }
-        return words.get(start).equals(option) ? words.get(index) : "";
+        return arguments.get(start).equals(option) ? arguments.get(index) : "";
     }
 
     private static boolean isProgram(String name) {

@@ -30,12 +30,12 @@ interface ClusterSystem extends TestedSystem {
 
     @Override
     default boolean healthy(Environment environment, Node node, Duration deadline) {
-        return CustomNodes.answer(() -> cluster().ready(node.name()), deadline).orElse(false);
+        return CustomNodes.tryCall(() -> cluster().ready(node.name()), deadline).orElse(false);
     }
 
     /** Returns the leader that the cluster reports, or empty if it is not one of the given nodes. */
     default Optional<Node> reportedLeader(List<Node> nodes, Duration deadline) {
-        return CustomNodes.answer(cluster()::leader, deadline)
+        return CustomNodes.tryCall(cluster()::leader, deadline)
                 .flatMap(leader -> leader)
                 .map(Node::new)
                 .filter(nodes::contains);

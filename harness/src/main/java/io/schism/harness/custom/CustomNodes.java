@@ -74,11 +74,11 @@ final class CustomNodes implements Environment, ProcessControl {
     }
 
     boolean ready(Node node, Duration timeout) {
-        return answer(() -> cluster.ready(node.name()), timeout).orElse(false);
+        return tryCall(() -> cluster.ready(node.name()), timeout).orElse(false);
     }
 
     /** Calls user code and returns its result, or empty if it throws or times out. */
-    static <T> Optional<T> answer(Callable<T> callable, Duration timeout) {
+    static <T> Optional<T> tryCall(Callable<T> callable, Duration timeout) {
         try {
             return Optional.ofNullable(call(callable, timeout));
         } catch (StoreException unresponsive) {
@@ -92,16 +92,16 @@ final class CustomNodes implements Environment, ProcessControl {
      * @throws StoreException if the call throws or times out
      */
     static <T> T call(Callable<T> callable, Duration timeout) {
-        Future<T> answer = CALL_EXECUTOR.submit(callable);
+        Future<T> future = CALL_EXECUTOR.submit(callable);
         try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(Kind.OTHER, "interrupted", e);
         } catch (ExecutionException e) {
             throw new StoreException(Kind.OTHER, String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
-            answer.cancel(true);
+            future.cancel(true);
             throw new StoreException(Kind.TIMEOUT, "no response within " + timeout.toMillis() + " ms", e);
         }
     }
@@ -165,7 +165,7 @@ final class CustomNodes implements Environment, ProcessControl {
         if (restartError != null) {
             return restartError;
         }
-        return answer(
+        return tryCall(
                         () -> {
                             try {
                                 cluster.ready(node.name());

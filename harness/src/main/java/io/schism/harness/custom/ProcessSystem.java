@@ -63,7 +63,7 @@ final class ProcessSystem implements ClusterSystem {
         return ProcessNode.of(site, joining.contains(site.node()));
     }
 
-    /** Also passes the environment to the cluster, because the health check is the first call of each run. */
+    /** Checks the node's health. Also passes the environment to the cluster, as this is the first call of a run. */
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
         cluster.attach(environment);
@@ -83,7 +83,7 @@ final class ProcessSystem implements ClusterSystem {
     @Override
     public boolean knowsLeader() {
         return !roles.isEmpty()
-                || CustomNodes.answer(cluster::leader, Duration.ofSeconds(1))
+                || CustomNodes.tryCall(cluster::leader, Duration.ofSeconds(1))
                         .flatMap(leader -> leader)
                         .isPresent();
     }

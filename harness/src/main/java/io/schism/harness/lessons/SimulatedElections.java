@@ -10,7 +10,6 @@ import io.schism.harness.simulation.Step.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /** Runs a {@link Simulated} experiment deterministically, in virtual time. */
@@ -60,10 +59,7 @@ final class SimulatedElections {
         List<Phrase> timeline = new ArrayList<>();
         for (Step step : displayedSteps.subList(0, Math.min(MAX_LINES, displayedSteps.size()))) {
             timeline.add(Phrase.of(
-                    "step." + step.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                    Counterexample.at(step.nanos()),
-                    "n" + (step.node() + 1),
-                    step.term()));
+                    "step." + step.kind().id(), Counterexample.at(step.nanos()), "n" + (step.node() + 1), step.term()));
         }
         if (displayedSteps.size() > MAX_LINES) {
             timeline.add(Phrase.of("step.more", OBSERVATION_TIME.toSeconds(), leaders));

@@ -117,10 +117,10 @@ final class FaultPlanning {
      */
     Faults faults(Controls controls, Consumer<String> progress) {
         if (configuration.targeted()) {
-            ScenarioScheduler aiming =
+            ScenarioScheduler scheduler =
                     new ScenarioScheduler(catalog, controls, configuration.timeLimit(), configuration.seed());
-            aiming.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
-            return new Faults(needs(), "with targeted faults", (nemesis, log) -> nemesis.start(aiming, log));
+            scheduler.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
+            return new Faults(needs(), "with targeted faults", (nemesis, log) -> nemesis.start(scheduler, log));
         }
         Plan plan = plan(controls, progress);
         int faults = plan.faults().size();

@@ -173,7 +173,7 @@ final class RealCluster implements AutoCloseable {
         return System.nanoTime() - origin;
     }
 
-    /** Returns why the packet loss or disk delay could not be verified; empty if both took effect. */
+    /** Returns why the packet loss or disk delay could not be verified; empty if both were verified. */
     Optional<String> verificationFailure() {
         if (loss.filter(packets -> packets.dropped() == 0).isPresent()) {
             return Optional.of("no packet was dropped; increase --budget or --loss");

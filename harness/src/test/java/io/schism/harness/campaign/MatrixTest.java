@@ -33,7 +33,7 @@ class MatrixTest {
                 limits: {p99: 2s, errors: 0.5%}
                 """);
 
-        assertThat(matrix.places())
+        assertThat(matrix.targets())
                 .containsExactly(
                         new Entry("etcd", "local", List.of(), Optional.of("3.5"), Map.of("read", "serializable"), 2));
         assertThat(matrix.allows("partition:halves")).isTrue();
@@ -75,7 +75,7 @@ class MatrixTest {
                 .hasMessageContaining("nightly.yaml, line " + expectedMessage);
     }
 
-    /** These errors are detected only when the target is probed. */
+    /** Covers errors that are detected only when the target is probed. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             targets:\\n  - system: ratis\\n    version: "9.9" | 3: ratis 9.9 is not available; Schism bundles only Apache Ratis 3.3.0

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.harness.run.PublishedSchemas;
+import io.schism.nemesis.schedule.Aliases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,7 @@ class NightlySchemaTest {
                 .map(Object::toString)
                 .hasSameElementsAs(NIGHTLY.at(pointer).properties().stream()
                         .map(Map.Entry::getKey)
+                        .filter(key -> !key.equals(Aliases.CAMPAIGN_TARGETS_KEY)) // accepted, but never suggested
                         .toList());
     }
 

@@ -52,8 +52,8 @@ class PreviousReleaseTest {
     void readsAMatrix() {
         Matrix matrix = MatrixFile.read(FILES.resolve("nightly.yaml"));
 
-        assertThat(matrix.places()).extracting(Matrix.Entry::system).containsExactly("ratis", "etcd");
-        assertThat(matrix.places().get(0).set()).isEqualTo(Map.of("bootstrap", "per-node", "client", "retrying"));
+        assertThat(matrix.targets()).extracting(Matrix.Entry::system).containsExactly("ratis", "etcd");
+        assertThat(matrix.targets().get(0).set()).isEqualTo(Map.of("bootstrap", "per-node", "client", "retrying"));
         assertThat(matrix.faults()).containsExactly("cpu-throttle", "kill@random", "partition:leader-in-minority");
         assertThat(matrix.file().invalid("/targets/1/system", "why")).hasMessageEndingWith("line 4: why");
     }

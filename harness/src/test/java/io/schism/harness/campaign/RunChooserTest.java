@@ -91,7 +91,7 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(List.of(target("a", 1), target("b", 3)), 7);
         Map<String, Integer> runs = new HashMap<>();
         for (int i = 0; i < 40; i++) {
-            runs.merge(chooser.next().place(), 1, Integer::sum);
+            runs.merge(chooser.next().target(), 1, Integer::sum);
         }
 
         assertThat(runs).containsEntry("a", 10).containsEntry("b", 30);
@@ -104,7 +104,7 @@ class RunChooserTest {
             chooser.remember("old", "register", List.of("family1:variant1"));
         }
 
-        assertThat(IntStream.range(0, 40).mapToObj(i -> chooser.next().place()).filter("old"::equals))
+        assertThat(IntStream.range(0, 40).mapToObj(i -> chooser.next().target()).filter("old"::equals))
                 .hasSize(20);
     }
 
@@ -142,7 +142,7 @@ class RunChooserTest {
                         .filter(run -> run.arguments().contains("targeted")))
                 .hasSize(3)
                 .allSatisfy(run -> {
-                    assertThat(run.place() + " " + run.workload()).isEqualTo("all store");
+                    assertThat(run.target() + " " + run.workload()).isEqualTo("all store");
                     assertThat(run.arguments()).doesNotContain("--fault-interval");
                 });
     }

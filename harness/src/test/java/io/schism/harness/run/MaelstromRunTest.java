@@ -120,8 +120,8 @@ class MaelstromRunTest {
                 request = json.loads(line)
                 body = request["body"]
                 print("got", body["type"], flush=True)
-                answer = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": answer}), flush=True)
+                response = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": response}), flush=True)
             """);
 
         RunOutcome outcome = run("python3", program.toString(), "echo");
@@ -141,21 +141,21 @@ class MaelstromRunTest {
             for line in sys.stdin:
                 request = json.loads(line)
                 body = request["body"]
-                answer = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+                response = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
                 if body["type"] == "send":
                     log = logs.setdefault(body["key"], {})
                     last = max(log, default=0)
                     offset = last - 1 if late and len(log) % 2 else last + 2
                     log[offset] = body["msg"]
-                    answer["offset"] = offset
+                    response["offset"] = offset
                 elif body["type"] == "poll":
-                    answer["msgs"] = {key: [[at, logs[key][at]] for at in sorted(logs.get(key, {})) if at >= start]
+                    response["msgs"] = {key: [[at, logs[key][at]] for at in sorted(logs.get(key, {})) if at >= start]
                                       for key, start in body["offsets"].items()}
                 elif body["type"] == "commit_offsets":
                     committed.update(body["offsets"])
                 elif body["type"] == "list_committed_offsets":
-                    answer["offsets"] = {key: committed[key] for key in body["keys"] if key in committed}
-                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": answer}), flush=True)
+                    response["offsets"] = {key: committed[key] for key in body["keys"] if key in committed}
+                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": response}), flush=True)
             """);
 
         assertThat(run(1, "python3", program.toString(), "kafka").result().verdict())
@@ -172,18 +172,18 @@ class MaelstromRunTest {
         Path program = runs.resolve("node.py");
         Files.writeString(program, """
             import json, sys
-            asked, seen = 0, []
+            requests, seen = 0, []
             for line in sys.stdin:
                 request = json.loads(line)
                 body = request["body"]
-                asked += 1
-                answer = {"type": body["type"] + "_ok", "id": f"{request['dest']}-{asked}", "messages": seen, "value": None}
+                requests += 1
+                response = {"type": body["type"] + "_ok", "id": f"{request['dest']}-{requests}", "messages": seen, "value": None}
                 if body["type"] == "broadcast":
                     seen.append(body["message"])
                 end = "\\n"
                 %s
-                answer["in_reply_to"] = body["msg_id"]
-                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": answer}), flush=True, end=end)
+                response["in_reply_to"] = body["msg_id"]
+                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": response}), flush=True, end=end)
             """.formatted(seededBug));
         return program;
     }
@@ -191,7 +191,7 @@ class MaelstromRunTest {
     @Test
     void reportsUnknownWhenNodeStopsResponding() throws IOException {
         RunOutcome outcome =
-                run(1, "python3", program("if asked > 20: continue").toString(), "unique-ids");
+                run(1, "python3", program("if requests > 20: continue").toString(), "unique-ids");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(outcome.result().reason()).contains("no operation succeeded after");
@@ -220,7 +220,7 @@ class MaelstromRunTest {
     @Test
     void reportsNodeErrorAndRetriesRead() throws IOException {
         String seededBug =
-                "if body['type'] == 'read' and asked % 3: answer = {'type': 'error', 'code': 13, 'text': 'no leader'}";
+                "if body['type'] == 'read' and requests % 3: response = {'type': 'error', 'code': 13, 'text': 'no leader'}";
 
         RunOutcome outcome = run(1, "python3", program(seededBug).toString(), "broadcast");
 
@@ -231,8 +231,8 @@ class MaelstromRunTest {
     @Test
     void detectsLockHeldTwice() throws IOException {
         String lock = """
-            if asked == 1: owner = None
-                if body['type'] == 'acquire' and owner not in (None, body['client']): answer = {'type': 'error', 'code': 22}
+            if requests == 1: owner = None
+                if body['type'] == 'acquire' and owner not in (None, body['client']): response = {'type': 'error', 'code': 22}
                 elif body['type'] == 'acquire': owner = body['client']
                 elif body['type'] == 'release' and owner == body['client']: owner = None
             """;
@@ -245,8 +245,8 @@ class MaelstromRunTest {
 
     @Test
     void detectsDuplicateSetElement() throws IOException {
-        String list = "answer['value'] = seen; body['type'] == 'add' and seen.append(body['element'])";
-        String set = "answer['value'] = seen; body['type'] == 'add' and body['element'] not in seen and"
+        String list = "response['value'] = seen; body['type'] == 'add' and seen.append(body['element'])";
+        String set = "response['value'] = seen; body['type'] == 'add' and body['element'] not in seen and"
                 + " seen.append(body['element'])";
 
         assertThat(run(1, "python3", program(set).toString(), "g-set").result().verdict())
@@ -278,19 +278,21 @@ class MaelstromRunTest {
         "08-panic-without-reason, echo, 1, INVALID, ReferenceError: leader is not defined",
         "10-cas-without-from, unique-ids, 1, VALID, no duplicates in"
     })
-    void judgesTheSharedPrograms(String name, String workload, int nodes, Verdict verdict, String words)
-            throws IOException {
-        Path folder = Path.of("..", "..", "shared", "cases", "maelstrom", name);
-        assumeThat(folder).as("the shared programs lie beside the repository").isDirectory();
-        boolean python = Files.exists(folder.resolve("node.py"));
+    void reportsExpectedVerdictForSamplePrograms(
+            String name, String workload, int nodes, Verdict verdict, String expectedText) throws IOException {
+        Path directory = Path.of("..", "..", "shared", "cases", "maelstrom", name);
+        assumeThat(directory)
+                .as("the shared programs lie beside the repository")
+                .isDirectory();
+        boolean python = Files.exists(directory.resolve("node.py"));
         Requires.program(python ? "python3" : "node", python ? "python3" : "nodejs");
 
-        String program = folder.resolve(python ? "node.py" : "node.js").toString();
+        String program = directory.resolve(python ? "node.py" : "node.js").toString();
 
         RunOutcome outcome = WholeRun.of(
                 options(nodes, python ? "python3" : "node", program, workload).timeLimit(Duration.ofSeconds(3)));
 
         assertThat(outcome.result().verdict()).isEqualTo(verdict);
-        assertThat(outcome.result().reason() + outcome.result().parts()).contains(words);
+        assertThat(outcome.result().reason() + outcome.result().parts()).contains(expectedText);
     }
 }

@@ -29,11 +29,11 @@ class MissingFaultsTest {
     void reportsUnknownWhenRequestedFaultIsNeverInjected() {
         RunOptions explicitFaults = run().faults("kill,corrupt-file");
 
-        assertThat(judged(explicitFaults, Set.of("kill"), NOTHING_TO_CORRUPT).reason())
+        assertThat(resultOf(explicitFaults, Set.of("kill"), NOTHING_TO_CORRUPT).reason())
                 .startsWith("nemesis: corrupt-file was never injected: there is no snapshot yet; ");
-        assertThat(judged(explicitFaults, Set.of("kill", "corrupt-file")).verdict())
+        assertThat(resultOf(explicitFaults, Set.of("kill", "corrupt-file")).verdict())
                 .isEqualTo(Verdict.VALID);
-        assertThat(judged(explicitFaults, Set.of("kill")).reason())
+        assertThat(resultOf(explicitFaults, Set.of("kill")).reason())
                 .contains("corrupt-file was never injected: the run was too short; increase --time-limit");
     }
 
@@ -41,17 +41,17 @@ class MissingFaultsTest {
     void reportsValidWhenOptionalFaultIsSkipped() {
         for (RunOptions options : List.of(
                 run(), run().faults("all"), run().faults("kill,corrupt-file").optionalFaults())) {
-            assertThat(judged(options, Set.of("kill"), NOTHING_TO_CORRUPT).verdict())
+            assertThat(resultOf(options, Set.of("kill"), NOTHING_TO_CORRUPT).verdict())
                     .isEqualTo(Verdict.VALID);
         }
     }
 
     @Test
     void reportsUnknownWhenNoFaultIsInjected() {
-        assertThat(judged(run(), Set.of(), new Missed("kill", "kill@one", false, "the run ended first"))
+        assertThat(resultOf(run(), Set.of(), new Missed("kill", "kill@one", false, "the run ended first"))
                         .reason())
                 .startsWith("nemesis: no fault was injected: the run ended first; ");
-        assertThat(judged(run().faults("none"), Set.of()).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(resultOf(run().faults("none"), Set.of()).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
@@ -61,9 +61,9 @@ class MissingFaultsTest {
         Path plan = Files.writeString(directory.resolve("plan.jsonl"), fault.formatted(1, 5) + fault.formatted(2, 40));
         RunOptions early = run().plan(plan);
 
-        assertThat(judged(early, Set.of("kill")).reason())
+        assertThat(resultOf(early, Set.of("kill")).reason())
                 .contains("kill@one is scheduled at 40s, after the end of the run; increase --time-limit");
-        assertThat(judged(run().plan(plan).timeLimit(Duration.ofSeconds(50)), Set.of("kill"))
+        assertThat(resultOf(run().plan(plan).timeLimit(Duration.ofSeconds(50)), Set.of("kill"))
                         .verdict())
                 .isEqualTo(Verdict.VALID);
     }
@@ -73,7 +73,7 @@ class MissingFaultsTest {
     }
 
     /** Returns the result of a run without violations in which only these fault families were injected. */
-    private static CheckResult judged(RunOptions run, Set<String> injectedFamilies, Missed... missed) {
+    private static CheckResult resultOf(RunOptions run, Set<String> injectedFamilies, Missed... missed) {
         NemesisSummary summary =
                 new NemesisSummary(3, 1, 1, 1, List.of(missed), injectedFamilies, List.<Problem>of(), Map.of());
         RunVerdict verdict = new RunVerdict();

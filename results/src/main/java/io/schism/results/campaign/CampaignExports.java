@@ -115,7 +115,7 @@ final class CampaignExports {
                         .formatted(
                                 label(median.target()),
                                 label(median.workload()),
-                                median.figure(),
+                                median.metric(),
                                 String.format(Locale.ROOT, "%.6g", median.value()))));
         return text.toString();
     }

@@ -36,20 +36,20 @@ final class Comparisons {
 
         private final String key;
         private final String label;
-        private final String metric;
+        private final String exportName;
         private final double factor;
 
         /**
          * Defines a metric.
          *
          * @param key its key in {@link CampaignRun#metrics()}
-         * @param metric its Prometheus name, including the unit
+         * @param exportName its Prometheus name, including the unit
          * @param factor the factor that converts a value to that unit
          */
-        Metric(String key, String label, String metric, double factor) {
+        Metric(String key, String label, String exportName, double factor) {
             this.key = key;
             this.label = label;
-            this.metric = metric;
+            this.exportName = exportName;
             this.factor = factor;
         }
 
@@ -60,13 +60,13 @@ final class Comparisons {
         private double[] of(List<CampaignRun> runs) {
             return runs.stream()
                     .mapToDouble(run -> run.metrics().getOrDefault(key, Double.NaN))
-                    .filter(figure -> !Double.isNaN(figure))
+                    .filter(metric -> !Double.isNaN(metric))
                     .toArray();
         }
     }
 
     /** The current and earlier medians of one metric for one workload and target. */
-    private record Comparison(String subject, Metric figure, double now, double[] before) {
+    private record Comparison(String subject, Metric metric, double now, double[] before) {
         boolean changed(int comparisons) {
             double from = median(before);
             return Math.abs(now - from) >= MIN_RELATIVE_CHANGE * Math.max(from, now)
@@ -75,35 +75,35 @@ final class Comparisons {
 
         String describe() {
             double from = median(before);
-            return subject + ": " + figure.label + (now > from ? " rose from " : " fell from ") + figure.format(from)
-                    + " to " + figure.format(now) + "; in " + before.length + " earlier campaigns it ranged from "
-                    + figure.format(Arrays.stream(before).min().orElseThrow()) + " to "
-                    + figure.format(Arrays.stream(before).max().orElseThrow());
+            return subject + ": " + metric.label + (now > from ? " rose from " : " fell from ") + metric.format(from)
+                    + " to " + metric.format(now) + "; in " + before.length + " earlier campaigns it ranged from "
+                    + metric.format(Arrays.stream(before).min().orElseThrow()) + " to "
+                    + metric.format(Arrays.stream(before).max().orElseThrow());
         }
     }
 
     Comparisons(String day, List<CampaignRun> current, EarlierCampaigns earlier) {
         this.day = day;
         this.current = List.copyOf(current);
-        List<Campaign> nights = earlier.campaigns();
-        this.before = nights.subList(Math.max(0, nights.size() - MAX_CAMPAIGNS), nights.size());
+        List<Campaign> campaigns = earlier.campaigns();
+        this.before = campaigns.subList(Math.max(0, campaigns.size() - MAX_CAMPAIGNS), campaigns.size());
     }
 
     /** Describes each significant change. */
     List<String> changes() {
-        List<Map<String, List<CampaignRun>>> nights =
-                before.stream().map(night -> grouped(night.runs())).toList();
+        List<Map<String, List<CampaignRun>>> campaigns =
+                before.stream().map(campaign -> grouped(campaign.runs())).toList();
         List<Comparison> comparisons = new ArrayList<>();
         grouped(current).forEach((subject, runs) -> {
-            for (Metric figure : Metric.values()) {
-                double[] earlier = nights.stream()
-                        .map(night -> figure.of(night.getOrDefault(subject, List.of())))
+            for (Metric metric : Metric.values()) {
+                double[] earlier = campaigns.stream()
+                        .map(campaign -> metric.of(campaign.getOrDefault(subject, List.of())))
                         .filter(values -> values.length >= MIN_RUNS)
                         .mapToDouble(Comparisons::median)
                         .toArray();
-                double[] now = figure.of(runs);
+                double[] now = metric.of(runs);
                 if (earlier.length >= MIN_CAMPAIGNS && now.length >= MIN_RUNS) {
-                    comparisons.add(new Comparison(subject, figure, median(now), earlier));
+                    comparisons.add(new Comparison(subject, metric, median(now), earlier));
                 }
             }
         });
@@ -114,18 +114,18 @@ final class Comparisons {
     }
 
     /** A median of the current campaign, for export to Prometheus. */
-    record Median(String target, String workload, String figure, double value) {}
+    record Median(String target, String workload, String metric, double value) {}
 
     /** Returns the medians of the current campaign. */
     List<Median> medians() {
         List<Median> medians = new ArrayList<>();
         for (List<CampaignRun> group : grouped(current).values()) {
-            for (Metric figure : Metric.values()) {
-                double[] values = figure.of(group);
+            for (Metric metric : Metric.values()) {
+                double[] values = metric.of(group);
                 if (values.length > 0) {
                     CampaignRun any = group.get(0);
-                    medians.add(
-                            new Median(any.target(), any.workload(), figure.metric, figure.factor * median(values)));
+                    medians.add(new Median(
+                            any.target(), any.workload(), metric.exportName, metric.factor * median(values)));
                 }
             }
         }
@@ -135,7 +135,7 @@ final class Comparisons {
     /** Returns {@code trend.jsonl}: one line of medians per campaign, target and workload, oldest first. */
     String lines() {
         StringBuilder lines = new StringBuilder();
-        before.forEach(night -> lines(night.day(), night.runs(), lines));
+        before.forEach(campaign -> lines(campaign.day(), campaign.runs(), lines));
         lines(day, current, lines);
         return lines.toString();
     }
@@ -148,10 +148,10 @@ final class Comparisons {
             line.put("workload", group.get(0).workload());
             line.put("runs", group.size());
             line.put("broke", group.stream().filter(CampaignRun::hasFailure).count());
-            for (Metric figure : Metric.values()) {
-                double[] values = figure.of(group);
+            for (Metric metric : Metric.values()) {
+                double[] values = metric.of(group);
                 if (values.length > 0) {
-                    line.put(figure.key, median(values));
+                    line.put(metric.key, median(values));
                 }
             }
             lines.append(Json.line(line)).append('\n');

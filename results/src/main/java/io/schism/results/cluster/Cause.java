@@ -18,9 +18,9 @@ public record Cause(Rule rule, String description, long from) {
         /** A majority of nodes lost unsynced writes in a power failure. */
         POWER_LOSS,
         /** A node served a read from local state, as it was configured to. */
-        OWN_COPY,
+        LOCAL_READ,
         /** A stale leader served a read from its own state. */
-        DEPOSED_LEADER,
+        STALE_LEADER,
         /** A client kept using a lock after another client had acquired it. */
         LOST_LOCK,
         /** Leases renewed at a new leader expired when the partitioned old leader rejoined. */
@@ -57,8 +57,8 @@ public record Cause(Rule rule, String description, long from) {
         return power.lostWrite()
                 .or(power::reusedRevision)
                 .map(cause -> cause.withRule(Rule.POWER_LOSS))
-                .or(() -> read.localRead().map(cause -> cause.withRule(Rule.OWN_COPY)))
-                .or(() -> read.staleLeader().map(cause -> cause.withRule(Rule.DEPOSED_LEADER)))
+                .or(() -> read.localRead().map(cause -> cause.withRule(Rule.LOCAL_READ)))
+                .or(() -> read.staleLeader().map(cause -> cause.withRule(Rule.STALE_LEADER)))
                 .or(() -> new LostLockCause(context).acquiredByAnother().map(cause -> cause.withRule(Rule.LOST_LOCK)))
                 .or(() -> new LeaseExpiryCause(context).revokedByStaleLeader());
     }

@@ -30,13 +30,13 @@ final class StaleReadCause {
      * must have been committed under a later leader.
      */
     Optional<Cause> staleLeader() {
-        String asked = context.nodeOf(offending);
+        String calledNode = context.nodeOf(offending);
         long begun = offending.invocation().time();
         long respondedAt = Violation.end(offending);
-        if (!context.violation().isStaleRead() || asked.isEmpty()) {
+        if (!context.violation().isStaleRead() || calledNode.isEmpty()) {
             return Optional.empty();
         }
-        Optional<LeaderInterval> old = servingLeader(asked, begun, respondedAt);
+        Optional<LeaderInterval> old = servingLeader(calledNode, begun, respondedAt);
         Optional<LeaderInterval> next = old.flatMap(interval -> context.roles().successorOf(interval.span()))
                 .filter(interval -> interval.span().from()
                         < Math.min(respondedAt, old.get().span().to()));
@@ -55,8 +55,8 @@ final class StaleReadCause {
                 separation.map(cause -> cause.description() + ", ").orElse("") + later.node() + " led term "
                         + later.span().term() + " from "
                         + CauseContext.formatTime(later.span().from()) + ", "
-                        + (!node.equals(asked)
-                                ? asked(node, interval)
+                        + (!node.equals(calledNode)
+                                ? describeForwardedRead(node, interval)
                                 : interval.to() < respondedAt
                                         ? node + " still believed that it led term " + interval.term()
                                                 + " when the read was sent at " + CauseContext.formatTime(begun)
@@ -84,7 +84,7 @@ final class StaleReadCause {
     /**
      * Describes a read through a follower, which forwards default reads to its leader and consults it for all others.
      */
-    private String asked(String leader, Span interval) {
+    private String describeForwardedRead(String leader, Span interval) {
         String read =
                 context.nodeOf(offending) + " served the read at " + CauseContext.formatTime(Violation.end(offending));
         return context.setting("read").equals("default")
@@ -93,11 +93,11 @@ final class StaleReadCause {
     }
 
     /** Returns the leader behind the response: the called node, or the leader that it followed throughout the call. */
-    private Optional<LeaderInterval> servingLeader(String asked, long begun, long respondedAt) {
+    private Optional<LeaderInterval> servingLeader(String calledNode, long begun, long respondedAt) {
         return context.roles()
-                .leaderSpan(asked, begun, respondedAt)
-                .map(span -> new LeaderInterval(asked, span))
-                .or(() -> context.roles().of(asked).stream()
+                .leaderSpan(calledNode, begun, respondedAt)
+                .map(span -> new LeaderInterval(calledNode, span))
+                .or(() -> context.roles().of(calledNode).stream()
                         .filter(span -> !LOCAL_READ_MODES.contains(context.setting("read")))
                         .filter(span ->
                                 span.role() == Role.FOLLOWER && span.from() <= begun && span.to() >= respondedAt)
@@ -109,12 +109,12 @@ final class StaleReadCause {
                 // The node was leader when the read was sent, but stepped down before it responded. Its successor would
                 // have returned current data.
                 .or(() -> context.roles()
-                        .leaderSpan(asked, begun, begun)
+                        .leaderSpan(calledNode, begun, begun)
                         .filter(span -> context.roles()
                                 .successorOf(span)
                                 .filter(next -> next.span().from() < begun)
                                 .isPresent())
-                        .map(span -> new LeaderInterval(asked, span)));
+                        .map(span -> new LeaderInterval(calledNode, span)));
     }
 
     /** Returns the fault that separated the old leader from its successor at the time of the election. */

@@ -29,18 +29,18 @@ public final class EvidencePage {
     public static String html(String name, History history, CheckResult result, List<String> command) {
         EvidenceSections evidence = EvidenceSections.of(
                 result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
-        RunMetrics figures = RunMetrics.of(history);
-        OperationMetrics all = figures.all();
+        RunMetrics metrics = RunMetrics.of(history);
+        OperationMetrics all = metrics.all();
         Model model = new Model(
                 Headline.of(result),
                 name,
                 Formats.count(all.total(), "operation") + ": " + Formats.count(all.ok()) + " ok, "
                         + Formats.count(all.preconditionFailed() + all.unavailable()) + " failed, "
                         + Formats.count(all.info())
-                        + " indeterminate" + RunDescription.bookkeeping(figures),
+                        + " indeterminate" + RunDescription.bookkeeping(metrics),
                 evidence,
                 CheckerSection.of(Headline.checkers(result)),
-                Tables.Metrics.of(figures.operations()),
+                Tables.Metrics.of(metrics.operations()),
                 CommandLine.of(command));
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("timelines", evidence.drawings());

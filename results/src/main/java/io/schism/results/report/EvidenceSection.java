@@ -181,20 +181,20 @@ record EvidenceSection(
 
     /** Returns the message without a leading anomaly name that would repeat the section's title. */
     private static String withoutTitle(Evidence evidence) {
-        String message = evidence.contradiction();
+        String message = evidence.message();
         String prefix = heading(evidence) + ": ";
         return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
     }
 
     /** Returns the anomaly name that starts the message, such as "Stale read", or else the anomaly's id. */
     private static String heading(Evidence evidence) {
-        Matcher name = ANOMALY_NAME.matcher(evidence.contradiction());
+        Matcher name = ANOMALY_NAME.matcher(evidence.message());
         return name.lookingAt() ? name.group(1) : evidence.title();
     }
 
     private static String explanation(Evidence evidence) {
         String text = evidence.explanation().strip();
-        if (text.equals(evidence.contradiction().strip())) {
+        if (text.equals(evidence.message().strip())) {
             return "";
         }
         return text.length() <= MAX_EXPLANATION_LENGTH ? text : text.substring(0, MAX_EXPLANATION_LENGTH) + "\n…";

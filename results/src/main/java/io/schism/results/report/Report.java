@@ -42,7 +42,7 @@ public final class Report {
      */
     public static String html(RunRecord run, String directory) {
         RunInfo info = run.info();
-        RunMetrics figures = RunMetrics.of(run.history());
+        RunMetrics metrics = RunMetrics.of(run.history());
         AvailabilityMetrics availability = AvailabilityMetrics.of(run);
         List<RecordedCall> calls = RecordedCall.of(run.history());
         ChartData charts = new ChartData(calls, info);
@@ -51,11 +51,11 @@ public final class Report {
                 run.result(), new EvidenceSection.Context(run.history(), run.faults(), info, MAX_SURROUNDING_CALLS));
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Model model = new Model(
-                Headline.of(run.result()).withWeaknessWarning(figures, availability.longestGap()),
+                Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGap()),
                 cluster,
                 info.workload() + " on " + info.system(),
                 subheading(info),
-                RunDescription.of(run, figures),
+                RunDescription.of(run, metrics),
                 evidence,
                 !charts.empty(),
                 Formats.duration(charts.interval()),
@@ -64,7 +64,7 @@ public final class Report {
                 run.faults().stream()
                         .map(fault -> Tables.Fault.of(fault, availability, serving))
                         .toList(),
-                Tables.Metrics.of(figures.operations()),
+                Tables.Metrics.of(metrics.operations()),
                 Tables.Errors.of(ErrorMetrics.of(calls, info)),
                 info.concurrency() > 0 ? info.nodes() : List.of(),
                 Tables.Gaps.of(availability),

@@ -81,8 +81,8 @@ final class Tables {
             String p95,
             String p99,
             String max) {
-        static List<Metrics> of(List<OperationMetrics> figures) {
-            return figures.stream()
+        static List<Metrics> of(List<OperationMetrics> metrics) {
+            return metrics.stream()
                     .filter(kind -> kind.total() > 0)
                     .map(Metrics::of)
                     .toList();

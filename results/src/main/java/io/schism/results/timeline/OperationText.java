@@ -93,12 +93,12 @@ public final class OperationText {
     }
 
     /** Formats a watch so that a revision regression stands out: {@code x → revisions 27 to 48, then 32 to 34}. */
-    private static String watch(@Nullable Object request, @Nullable Object answer) {
+    private static String watch(@Nullable Object request, @Nullable Object result) {
         if (!(request instanceof Map<?, ?> watch) || !watch.containsKey("key")) {
             return value(request);
         }
         String text = value(watch.get("key"));
-        if (!(answer instanceof Map<?, ?> fields) || !(fields.get("responses") instanceof List<?> responses)) {
+        if (!(result instanceof Map<?, ?> fields) || !(fields.get("responses") instanceof List<?> responses)) {
             return text;
         }
         List<Long> revisions = responses.stream()

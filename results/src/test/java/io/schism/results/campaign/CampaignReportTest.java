@@ -141,8 +141,8 @@ class CampaignReportTest {
         assertThat(stillOpen(failed, passed, failed)).containsExactly(failed);
     }
 
-    private static List<CampaignRun> stillOpen(CampaignRun... nights) {
-        return new EarlierCampaigns(Arrays.stream(nights)
+    private static List<CampaignRun> stillOpen(CampaignRun... runs) {
+        return new EarlierCampaigns(Arrays.stream(runs)
                         .map(run -> new EarlierCampaigns.Campaign("", List.of(run)))
                         .toList())
                 .unresolvedFailures();

@@ -19,12 +19,12 @@ class ComparisonsTest {
     @Test
     void agreesWithATableOfTheTDistribution() {
         // Five campaigns with a log standard deviation of 0.1. With four degrees of freedom, t = 2.776 gives p = 0.05.
-        double[] nights = DoubleStream.of(-1, -1, 0, 1, 1)
+        double[] campaigns = DoubleStream.of(-1, -1, 0, 1, 1)
                 .map(each -> Math.expm1(4 + each / 10))
                 .toArray();
         double at = Math.expm1(4 + 2.776 * 0.1 * Math.sqrt(1 + 1 / 5.0));
 
-        assertThat(Comparisons.pValue(at, nights)).isCloseTo(0.05, within(0.001));
+        assertThat(Comparisons.pValue(at, campaigns)).isCloseTo(0.05, within(0.001));
         assertThat(Comparisons.pValue(7, new double[] {7, 7, 7})).isEqualTo(1);
     }
 
@@ -69,10 +69,10 @@ class ComparisonsTest {
     }
 
     /** Returns campaigns whose throughput varies around this rate with the given relative deviation. */
-    private EarlierCampaigns earlier(int nights, int runs, double rate, double deviation) {
-        return new EarlierCampaigns(IntStream.range(0, nights)
-                .mapToObj(night -> new Campaign(
-                        "2026-12-" + (10 + night), runs(runs, rate * Math.exp(deviation * random.nextGaussian()))))
+    private EarlierCampaigns earlier(int campaigns, int runs, double rate, double deviation) {
+        return new EarlierCampaigns(IntStream.range(0, campaigns)
+                .mapToObj(day -> new Campaign(
+                        "2026-12-" + (10 + day), runs(runs, rate * Math.exp(deviation * random.nextGaussian()))))
                 .toList());
     }
 

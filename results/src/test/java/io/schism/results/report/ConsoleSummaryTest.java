@@ -48,7 +48,7 @@ class ConsoleSummaryTest {
     }
 
     @Test
-    void usesColoursOnlyWhenAsked() {
+    void usesColoursOnlyWhenEnabled() {
         assertThat(ConsoleSummary.of(SampleRuns.empty(), "r", true)).startsWith("\u001b[1;33mUNKNOWN\u001b[0m");
     }
 

@@ -81,7 +81,7 @@ public final class ElectionWorkload implements SessionWorkload {
         return List.of(new Election());
     }
 
-    /** A client that acts as leader from winning a term until it resigns or learns that it was deposed. */
+    /** A client that acts as leader from winning a term until it resigns or learns that it lost leadership. */
     private static final class Candidate implements Client {
         private static final String NAME = "election";
 

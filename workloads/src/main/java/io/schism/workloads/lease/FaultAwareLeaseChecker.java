@@ -16,13 +16,13 @@ import java.util.List;
  */
 public final class FaultAwareLeaseChecker implements Checker {
     /**
-     * How long a key may outlive its lease when no fault is active. etcd revokes expired leases every 500 ms. However,
+     * The time by which a key may outlive its lease when no fault is active. etcd revokes expired leases every 500 ms. However,
      * an overloaded machine can cause an election without any fault. That means 1 to 2 s without a leader, after which
      * the new leader resets every lease to its TTL plus one election timeout (3 s in total).
      */
     public static final Duration EXPIRY_TOLERANCE = Duration.ofSeconds(6);
 
-    /** How long after healing a fault can still cause an election, when a node rejoins with a higher term. */
+    /** The time after healing in which a fault can still cause an election, when a node rejoins with a higher term. */
     private static final Duration RECOVERY_PERIOD = Duration.ofSeconds(10);
 
     @Override

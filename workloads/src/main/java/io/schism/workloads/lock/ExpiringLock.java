@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 
 /** A lock that expires if its holder does not release it. Not thread-safe. */
 abstract class ExpiringLock {
-    /** How long an unresponsive holder keeps the lock. */
+    /** The time for which an unresponsive holder keeps the lock. */
     static final Duration TTL = Duration.ofSeconds(2);
 
     private static final String LOCK = "lock";

@@ -28,7 +28,7 @@ public final class LockWorkload implements SessionWorkload {
     static final String USE = "use";
     static final String RELEASE = "release";
 
-    /** How long a paused holder sleeps, which is longer than the lock's TTL. */
+    /** The sleep time of a paused holder; longer than the lock's TTL. */
     private static final Duration HOLDER_PAUSE = ExpiringLock.TTL.plusMillis(1_500);
 
     private static final int ONE_SLEEPER_IN = 6;

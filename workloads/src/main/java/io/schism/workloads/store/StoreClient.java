@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends each request unchanged, and keeps a watch stream open between operations. */
 final class StoreClient implements Client {
-    /** How long a watch operation waits for its first event. */
+    /** The timeout for the first event of a watch operation. */
     private static final Duration FIRST_EVENT_TIMEOUT = Duration.ofMillis(300);
-    /** How long a watch operation collects events. Kept short, because the checker dates events by their operation. */
+    /** The time for which a watch collects events. Kept short, because the checker dates events by their operation. */
     private static final long COLLECT_WINDOW_NANOS = 20_000_000;
 
     private static final int MAX_EVENTS = 5_000;

@@ -51,7 +51,7 @@ final class StoreGenerator implements Generator {
     /** A sentinel grant time, old enough that the lease is revoked next. */
     private static final long TO_REVOKE = -2 * LEASE_LIFETIME_NANOS;
 
-    /** How long a client waits for a response before it moves to a spare thread. */
+    /** The time that a client waits for a response before it moves to a spare thread. */
     private static final long HANDOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**

@@ -19,14 +19,14 @@ class OutcomeTest {
 
     @ParameterizedTest
     @EnumSource(StoreException.Kind.class)
-    void writeFailedOnlyWhereTheSystemPromisesIt(StoreException.Kind kind) {
+    void writeFailsOnlyWhenSystemGuaranteesNoEffect(StoreException.Kind kind) {
         Outcome outcome = Outcome.of(new StoreException(kind, "scripted", null), false);
         assertThat(outcome.type()).isEqualTo(kind.definite() ? Type.FAIL : Type.INFO);
     }
 
     @ParameterizedTest
     @EnumSource(StoreException.Kind.class)
-    void aRecordedCompletionTellsTheKindOfItsError(StoreException.Kind kind) {
+    void recordsErrorKindInCompletion(StoreException.Kind kind) {
         Outcome outcome = Outcome.of(new StoreException(kind, "scripted: compacted", null), true);
         Operation completion = new Operation(1, 1, 0, outcome.type(), "read", null, null, outcome.error());
 
@@ -42,7 +42,7 @@ class OutcomeTest {
     }
 
     @Test
-    void whatNobodyForesawIsUnknownEvenForReads() {
+    void unexpectedErrorIsIndeterminateEvenForReads() {
         assertThat(Outcome.of(new IllegalStateException("scripted"), true))
                 .isEqualTo(Outcome.info("IllegalStateException: scripted"));
         assertThat(Outcome.of(new StackOverflowError(), true)).isEqualTo(Outcome.info("StackOverflowError"));

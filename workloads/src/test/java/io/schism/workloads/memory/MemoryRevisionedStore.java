@@ -96,7 +96,7 @@ final class MemoryRevisionedStore implements Keyspace {
         }
     }
 
-    private StoreResponse answer(StoreRequest request, int node, long now) {
+    private StoreResponse handleOnNode(StoreRequest request, int node, long now) {
         expire(now);
         requireLeases(request);
         if (request instanceof Grant) {
@@ -119,7 +119,7 @@ final class MemoryRevisionedStore implements Keyspace {
         }
         entries = new TreeMap<>(states.get((int) revision()));
         changes = new ArrayList<>();
-        StoreResponse answer = RequestInterpreter.run(request, this, revision() + 1);
+        StoreResponse response = RequestInterpreter.run(request, this, revision() + 1);
         boolean bugStrikes = ++writes % BUG_PERIOD == 0;
         if (bugStrikes && bug == Bug.TORN && changes.size() > 1) {
             Entry first = changes.get(0);
@@ -138,7 +138,7 @@ final class MemoryRevisionedStore implements Keyspace {
             RequestInterpreter.run(request, this, revision() + 1);
             commit();
         }
-        return answer;
+        return response;
     }
 
     private void commit() {
@@ -192,7 +192,7 @@ final class MemoryRevisionedStore implements Keyspace {
         return new RevisionedStore() {
             @Override
             public StoreResponse execute(StoreRequest request) {
-                return cluster.call(() -> MemoryRevisionedStore.this.answer(request, node, cluster.now()));
+                return cluster.call(() -> MemoryRevisionedStore.this.handleOnNode(request, node, cluster.now()));
             }
 
             @Override

@@ -166,7 +166,7 @@ public final class Simulation {
     public void heal(int from, int to) {
         Link link = links[from * model.nodes + to];
         link.cuts = Math.max(0, link.cuts - 1);
-        emit(Step.Kind.MENDED, from, to, nodes[from].term);
+        emit(Step.Kind.HEALED, from, to, nodes[from].term);
     }
 
     /** Replicates the failed leader's last entry to only a bare majority, including the leader. */

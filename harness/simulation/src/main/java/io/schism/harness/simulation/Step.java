@@ -32,12 +32,17 @@ public record Step(long nanos, Kind kind, int node, int other, long term) {
         PAUSED("%1$s is paused"),
         RESUMED("%1$s is resumed"),
         CUT("messages from %1$s to %2$s are dropped from now on"),
-        MENDED("messages from %1$s reach %2$s again");
+        HEALED("messages from %1$s reach %2$s again");
 
         private final String text;
 
         Kind(String text) {
             this.text = text;
+        }
+
+        /** Returns the stable id used in {@code simulate --json} and in the keys of lesson texts. */
+        public String id() {
+            return this == HEALED ? "mended" : name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

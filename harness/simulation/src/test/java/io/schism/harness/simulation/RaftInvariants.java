@@ -41,7 +41,7 @@ final class RaftInvariants implements Consumer<Step> {
             dead.add(step.node());
         } else if (step.kind() == Step.Kind.STARTED) {
             dead.remove(step.node());
-        } else if (dead.contains(step.node()) && step.kind() != Step.Kind.CUT && step.kind() != Step.Kind.MENDED) {
+        } else if (dead.contains(step.node()) && step.kind() != Step.Kind.CUT && step.kind() != Step.Kind.HEALED) {
             violations.add("a dead node acts: " + step.text());
         }
         switch (step.kind()) {

@@ -98,7 +98,7 @@ interface CheckOutput {
                 return;
             }
             for (Evidence shown : evidence.subList(0, Math.min(MAX_SHOWN, evidence.size()))) {
-                detail(shown.contradiction() + " [" + shown.title() + "]");
+                detail(shown.message() + " [" + shown.title() + "]");
             }
             if (evidence.size() > MAX_SHOWN) {
                 detail("… and " + (evidence.size() - MAX_SHOWN) + " more; --json shows them");
@@ -135,14 +135,14 @@ interface CheckOutput {
             generator.writeStringField("reason", result.reason());
             generator.writeNumberField("millis", Math.round(checked.millis() * 1000) / 1000.0);
             generator.writeNumberField("operations", checked.history().invocations());
-            words(generator, "anomalies", anomalies(result));
-            words(generator, "not", listed(result, "not"));
-            words(generator, "alsoNot", listed(result, "alsoNot"));
+            writeArray(generator, "anomalies", anomalies(result));
+            writeArray(generator, "not", listed(result, "not"));
+            writeArray(generator, "alsoNot", listed(result, "alsoNot"));
             if (checked.dropped().isPresent()) {
                 generator.writeStringField("dropped", checked.dropped().get());
             }
             if (!checked.notes().isEmpty()) {
-                words(generator, "notes", checked.notes());
+                writeArray(generator, "notes", checked.notes());
             }
             generator.writeArrayFieldStart("evidence");
             for (Evidence evidence : evidence(result)) {
@@ -152,10 +152,11 @@ interface CheckOutput {
             generator.writeEndObject();
         }
 
-        private static void words(JsonGenerator generator, String name, Collection<String> words) throws IOException {
+        private static void writeArray(JsonGenerator generator, String name, Collection<String> values)
+                throws IOException {
             generator.writeArrayFieldStart(name);
-            for (String word : words) {
-                generator.writeString(word);
+            for (String value : values) {
+                generator.writeString(value);
             }
             generator.writeEndArray();
         }
@@ -163,7 +164,7 @@ interface CheckOutput {
         private static void write(JsonGenerator generator, Evidence evidence) throws IOException {
             generator.writeStartObject();
             generator.writeStringField("title", evidence.title());
-            generator.writeStringField("message", evidence.contradiction());
+            generator.writeStringField("message", evidence.message());
             generator.writeArrayFieldStart("operations");
             for (Operation operation : evidence.operations()) {
                 OperationJson.write(generator, operation);
@@ -191,16 +192,16 @@ interface CheckOutput {
 
     /** Returns the sorted names that a result and its parts list under this key of their details. */
     private static Set<String> listed(CheckResult result, String key) {
-        Set<String> words = new TreeSet<>();
+        Set<String> names = new TreeSet<>();
         Object value = result.details().get(key);
         if (value instanceof Map<?, ?> counted) {
-            counted.keySet().forEach(word -> words.add(String.valueOf(word)));
+            counted.keySet().forEach(name -> names.add(String.valueOf(name)));
         } else if (value instanceof Collection<?> list) {
-            list.forEach(word -> words.add(String.valueOf(word)));
+            list.forEach(name -> names.add(String.valueOf(name)));
         }
         for (CheckResult part : result.parts()) {
-            words.addAll(listed(part, key));
+            names.addAll(listed(part, key));
         }
-        return words;
+        return names;
     }
 }

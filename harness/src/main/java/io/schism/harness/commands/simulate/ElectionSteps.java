@@ -31,7 +31,8 @@ final class ElectionSteps {
     private final List<InjectedFault> faults = new ArrayList<>();
 
     /** A trace entry; {@code step} is null for the start or end of a fault. */
-    private record Line(long nanos, String words, @Nullable Step step) {}
+    private record Line(
+            long nanos, String description, @Nullable Step step) {}
 
     /** An injected fault; {@code to} is when it was healed, or the end of the simulation. */
     private record InjectedFault(ScriptedFault.ResolvedFault resolved, long from, long to) {}
@@ -100,7 +101,7 @@ final class ElectionSteps {
         StringBuilder text = new StringBuilder(conditions).append("\n\n");
         for (Line line : lines) {
             if (isShown(line)) {
-                text.append(String.format(Locale.ROOT, "%9.4f s  %s%n", line.nanos / 1e9, line.words));
+                text.append(String.format(Locale.ROOT, "%9.4f s  %s%n", line.nanos / 1e9, line.description));
             }
         }
         return text.toString();
@@ -110,7 +111,7 @@ final class ElectionSteps {
     private static boolean isShown(Line line) {
         return line.step == null
                 || switch (line.step.kind()) {
-                    case KILLED, STARTED, PAUSED, RESUMED, CUT, MENDED, WRITES -> false;
+                    case KILLED, STARTED, PAUSED, RESUMED, CUT, HEALED, WRITES -> false;
                     default -> true;
                 };
     }
@@ -131,13 +132,13 @@ final class ElectionSteps {
     private static Map<String, Object> json(Line line, Step step) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("time", line.nanos);
-        object.put("step", step.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        object.put("step", step.kind().id());
         object.put("node", name(step.node()));
         if (step.other() != step.node()) {
             object.put("other", name(step.other()));
         }
         object.put("term", step.term());
-        object.put("words", line.words);
+        object.put("words", line.description);
         return object;
     }
 
@@ -157,8 +158,8 @@ final class ElectionSteps {
     String page(String conditions) {
         List<Row> rows = lines.stream()
                 .filter(ElectionSteps::isShown)
-                .map(line ->
-                        new Row(String.format(Locale.ROOT, "%.4f s", line.nanos / 1e9), line.words, line.step == null))
+                .map(line -> new Row(
+                        String.format(Locale.ROOT, "%.4f s", line.nanos / 1e9), line.description, line.step == null))
                 .toList();
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("cluster", diagram().json(List.of()));

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine a note about the test machine, or empty
  */
 record TuneReport(Recommendation recommendation, Way way, String software, String machine) {
-    /** With fewer failovers than this, p90 equals the maximum. */
+    /** The number of failovers below which p90 equals the maximum. */
     private static final int MIN_SAMPLES_FOR_P90 = 10;
 
     /** Configuration lines that the user can copy. */
@@ -117,7 +117,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
     }
 
     /** Summarizes the recommendation in a few sentences. */
-    String answer() {
+    String conclusion() {
         if (recommendation.chosen().isEmpty()) {
             return "No simulated setting tolerates pauses of " + Timeouts.format(recommendation.pause())
                     + " plus a 10% margin under these conditions.";
@@ -202,7 +202,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
     }
 
     String text() {
-        StringBuilder text = new StringBuilder(answer()).append("\n\n");
+        StringBuilder text = new StringBuilder(conclusion()).append("\n\n");
         flags().forEach(each -> text.append(each.name())
                 .append("\n  ")
                 .append(each.text().replace("\n", "\n  "))
@@ -309,7 +309,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
     private Map<String, @Nullable Object> data() {
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("verdict", recommendation.verdict().id());
-        data.put("reason", answer());
+        data.put("reason", conclusion());
         data.put("software", software);
         data.put("conditions", conditions());
         data.put("pauseMs", TuneJson.millis(recommendation.pause()));
@@ -366,7 +366,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
                 verdict.id(),
                 word,
                 "Heartbeat and election timeout" + (verdict == Verdict.UNKNOWN ? " (not confirmed)" : ""),
-                answer(),
+                conclusion(),
                 conditions(),
                 how
                         + " Clients wrote continuously through every node. A failover ends when the first write sent after"

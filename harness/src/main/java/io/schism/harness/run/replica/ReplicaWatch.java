@@ -136,10 +136,10 @@ public final class ReplicaWatch implements AutoCloseable {
 
     /** Checks whether two nodes have the same applied index but different revisions. */
     private boolean anyNodeSkippedEntry() {
-        Collection<AppliedState> places =
-                NodePoll.query(nodes, node -> watch(node).place()).values();
-        return places.stream().distinct().count()
-                > places.stream().map(AppliedState::appliedIndex).distinct().count();
+        Collection<AppliedState> states =
+                NodePoll.query(nodes, node -> watch(node).appliedState()).values();
+        return states.stream().distinct().count()
+                > states.stream().map(AppliedState::appliedIndex).distinct().count();
     }
 
     /** Fetches the state hashes at a revision. Returns true if every node returned one and they are comparable. */
@@ -250,13 +250,13 @@ public final class ReplicaWatch implements AutoCloseable {
         }
 
         /** Returns the node's applied index with the matching revision, or empty if unavailable. */
-        Optional<AppliedState> place() {
+        Optional<AppliedState> appliedState() {
             long requestTime = nanos.getAsLong();
             try {
-                Optional<AppliedState> place = replica.appliedState();
-                place.ifPresent(found -> sink.accept(new Observation.AppliedRevision(
+                Optional<AppliedState> state = replica.appliedState();
+                state.ifPresent(found -> sink.accept(new Observation.AppliedRevision(
                         node.name(), occasion(requestTime, true), found.appliedIndex(), found.revision())));
-                return place;
+                return state;
             } catch (StoreException unresponsive) {
                 return Optional.empty(); // the other requests record that the node is unresponsive
             }

@@ -94,7 +94,7 @@ class TuneReportTest {
                 List.of());
 
         assertThat(tooFast.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(new TuneReport(tooFast, Way.KILL, "the system 1.2.3", "").answer())
+        assertThat(new TuneReport(tooFast, Way.KILL, "the system 1.2.3", "").conclusion())
                 .contains("The sample is too small to confirm the setting; increase --budget.");
     }
 

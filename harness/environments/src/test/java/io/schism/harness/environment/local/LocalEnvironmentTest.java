@@ -225,7 +225,7 @@ final class LocalEnvironmentTest {
     }
 
     @Test
-    void keepsDataWhenAsked() {
+    void keepsDataOnRequest() {
         environment = LocalEnvironment.create(LocalLayout.of(1, run).keepingData());
         environment.close();
         assertThat(run.resolve("data/n1")).exists();

@@ -14,12 +14,12 @@ final class DivergedFollower implements Reproduction {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, !control);
         TestCluster cluster = TestCluster.start(5, properties, 500, 1500);
         Server old = cluster.awaitLeader();
-        steps.say("%s is the leader; write a: %s", old, old.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", old, old.write("a").replyWithin(5000));
         Thread.sleep(1000);
 
         Server follower = cluster.others(old).get(0);
         follower.stateMachine().hangDisk();
-        cluster.cutOff(old, follower);
+        cluster.partition(old, follower);
         steps.say("fsync is blocked on %s; %s and %s are partitioned from the other three", follower, old, follower);
         long index = old.lastIndex() + 1;
         old.write("OLD");
@@ -29,14 +29,14 @@ final class DivergedFollower implements Reproduction {
         Server next = cluster.awaitLeaderAmong(cluster.others(old, follower));
         steps.say(
                 "%s is the leader in term %d; write b: %s",
-                next, next.term(), next.write("b").answerWithin(5000));
-        cluster.cutOff(old);
+                next, next.term(), next.write("b").replyWithin(5000));
+        cluster.partition(old);
         steps.say("%s rejoins the majority, %s stays isolated", follower, old);
         Thread.sleep(3000);
         follower.stateMachine().freeDisk();
         steps.say("fsync completes on %s", follower);
         Thread.sleep(2000);
-        steps.say("write c: %s", next.write("c").answerWithin(5000));
+        steps.say("write c: %s", next.write("c").replyWithin(5000));
         cluster.heal();
         steps.say("%s rejoins", old);
 

@@ -14,28 +14,28 @@ final class LateAnswers implements Reproduction {
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         TestCluster cluster = TestCluster.start(3, properties, 500, 6000);
         Server old = cluster.awaitLeader();
-        steps.say("%s is the leader; write a: %s", old, old.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", old, old.write("a").replyWithin(5000));
 
         // Only the leader needs connections now, so only replies to the leader will be delayed.
         cluster.others(old).forEach(follower -> follower.relay().breakConnections());
         Thread.sleep(1000);
-        cluster.others(old).forEach(follower -> follower.relay().holdAnswers());
+        cluster.others(old).forEach(follower -> follower.relay().holdReplies());
         steps.say("replies from the followers to %s are delayed", old);
         if (!control) {
             Request first = old.read();
-            steps.say("first linearizable read at %s: %s", old, first.answerWithin(300));
+            steps.say("first linearizable read at %s: %s", old, first.replyWithin(300));
         }
-        cluster.cutOff(old);
+        cluster.partition(old);
         steps.say("%s is isolated from both followers", old);
 
         Server next = cluster.awaitLeaderAmong(cluster.others(old));
-        steps.say("%s is the leader; write b: %s", next, next.write("b").answerWithin(5000));
+        steps.say("%s is the leader; write b: %s", next, next.write("b").replyWithin(5000));
         Request late = old.read();
-        steps.say("linearizable read at %s, sent after b was acknowledged: %s", old, late.answerWithin(100));
+        steps.say("linearizable read at %s, sent after b was acknowledged: %s", old, late.replyWithin(100));
 
-        cluster.others(old).forEach(follower -> follower.relay().releaseAnswers());
-        String answer = late.answerWithin(3000);
-        steps.say("the delayed replies arrive; the same read: %s", answer);
-        return new Result(answer.equals("OK [a]"), "the read sent after b was acknowledged: " + answer);
+        cluster.others(old).forEach(follower -> follower.relay().releaseReplies());
+        String response = late.replyWithin(3000);
+        steps.say("the delayed replies arrive; the same read: %s", response);
+        return new Result(response.equals("OK [a]"), "the read sent after b was acknowledged: " + response);
     }
 }

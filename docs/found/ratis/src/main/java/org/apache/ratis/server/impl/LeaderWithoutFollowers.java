@@ -10,10 +10,10 @@ final class LeaderWithoutFollowers implements Reproduction {
     public Result run(Steps steps, boolean control) throws Exception {
         TestCluster cluster = TestCluster.start(3, new RaftProperties(), 500, LONGEST_TIMEOUT_MILLIS);
         Server old = cluster.awaitLeader();
-        steps.say("%s is the leader; write a: %s", old, old.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", old, old.write("a").replyWithin(5000));
         Thread.sleep(2 * LONGEST_TIMEOUT_MILLIS);
 
-        cluster.cutOff(old);
+        cluster.partition(old);
         long cut = System.nanoTime();
         steps.say(
                 "%s is isolated from both followers; the maximum election timeout is %d ms",

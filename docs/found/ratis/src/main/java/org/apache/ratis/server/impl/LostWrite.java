@@ -20,12 +20,12 @@ final class LostWrite implements Reproduction {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, !control);
         TestCluster cluster = TestCluster.start(3, properties, 1500, 3000);
         Server leader = cluster.awaitLeader();
-        steps.say("%s is the leader; write a: %s", leader, leader.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", leader, leader.write("a").replyWithin(5000));
         Thread.sleep(1000);
 
         Server follower = cluster.others(leader).get(0);
         Server away = cluster.others(leader).get(1);
-        cluster.cutOff(away);
+        cluster.partition(away);
         follower.stateMachine().hangDisk();
         steps.say("%s is isolated, and fsync is blocked on %s", away, follower);
 
@@ -50,7 +50,7 @@ final class LostWrite implements Reproduction {
         Set<String> acknowledgedTooEarly = new ConcurrentSkipListSet<>();
         writes.forEach((value, write) -> write.reply().thenAccept(reply -> {
             if (reply.isSuccess() && follower.lastIndex() < reply.getLogIndex()) {
-                cluster.cutOff(leader); // isolates the leader and reconnects the third server
+                cluster.partition(leader); // isolates the leader and reconnects the third server
                 acknowledgedTooEarly.add(value);
             }
         }));
@@ -58,15 +58,15 @@ final class LostWrite implements Reproduction {
         follower.stateMachine().freeDisk();
         steps.say("fsync completes on %s", follower);
         for (Map.Entry<String, Request> write : writes.entrySet()) {
-            steps.say("write %s: %s", write.getKey(), write.getValue().answerWithin(1500));
+            steps.say("write %s: %s", write.getKey(), write.getValue().replyWithin(1500));
         }
         steps.say("acknowledged while missing from the log of %s: %s", follower, acknowledgedTooEarly);
 
-        cluster.cutOff(leader);
+        cluster.partition(leader);
         Server next = cluster.awaitLeaderAmong(cluster.others(leader));
         steps.say(
                 "%s is isolated, %s rejoins; %s is the leader; write z: %s",
-                leader, away, next, next.write("z").answerWithin(5000));
+                leader, away, next, next.write("z").replyWithin(5000));
         List<String> lost = new ArrayList<>();
         writes.forEach((value, write) -> {
             if (write.isAcknowledged() && !next.stateMachine().values().contains(value)) {

@@ -38,12 +38,12 @@ final class Relay {
     }
 
     /** Delays the server's replies on the currently open connections. */
-    void holdAnswers() {
-        connections.forEach(connection -> connection.answersMayPass = new CountDownLatch(1));
+    void holdReplies() {
+        connections.forEach(connection -> connection.repliesMayPass = new CountDownLatch(1));
     }
 
-    void releaseAnswers() {
-        connections.forEach(connection -> connection.answersMayPass.countDown());
+    void releaseReplies() {
+        connections.forEach(connection -> connection.repliesMayPass.countDown());
     }
 
     private void accept() throws IOException {
@@ -52,7 +52,7 @@ final class Relay {
             Connection connection = new Connection(client, new Socket(InetAddress.getLoopbackAddress(), serverPort));
             connections.add(connection);
             inBackground(connection::forwardRequests);
-            inBackground(connection::forwardAnswers);
+            inBackground(connection::forwardReplies);
         }
     }
 
@@ -76,7 +76,7 @@ final class Relay {
         private final Socket client;
         private final Socket server;
         private volatile boolean losesRequests;
-        private volatile CountDownLatch answersMayPass = new CountDownLatch(0);
+        private volatile CountDownLatch repliesMayPass = new CountDownLatch(0);
 
         Connection(Socket client, Socket server) throws IOException {
             this.client = client;
@@ -100,13 +100,13 @@ final class Relay {
             }
         }
 
-        void forwardAnswers() throws IOException, InterruptedException {
+        void forwardReplies() throws IOException, InterruptedException {
             byte[] buffer = new byte[65536];
             try {
                 InputStream from = server.getInputStream();
                 OutputStream to = client.getOutputStream();
                 for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
-                    answersMayPass.await();
+                    repliesMayPass.await();
                     to.write(buffer, 0, length);
                 }
             } finally {
@@ -118,7 +118,7 @@ final class Relay {
             connections.remove(this);
             try (client;
                     server) {
-                answersMayPass.countDown();
+                repliesMayPass.countDown();
             } catch (IOException e) {
                 // The socket is no longer used either way.
             }

@@ -9,12 +9,12 @@ import org.apache.ratis.protocol.RaftClientReply;
 /** A client request to one server. */
 record Request(CompletableFuture<RaftClientReply> reply) {
     /** Returns {@code OK} and the value, {@code FAILED} and the reason, or a timeout message. */
-    String answerWithin(long millis) throws InterruptedException {
+    String replyWithin(long millis) throws InterruptedException {
         try {
-            RaftClientReply answer = reply.get(millis, TimeUnit.MILLISECONDS);
-            return answer.isSuccess()
-                    ? "OK " + answer.getMessage().getContent().toStringUtf8()
-                    : "FAILED " + answer.getException();
+            RaftClientReply response = reply.get(millis, TimeUnit.MILLISECONDS);
+            return response.isSuccess()
+                    ? "OK " + response.getMessage().getContent().toStringUtf8()
+                    : "FAILED " + response.getException();
         } catch (TimeoutException e) {
             return "no reply within " + millis + " ms";
         } catch (ExecutionException e) {

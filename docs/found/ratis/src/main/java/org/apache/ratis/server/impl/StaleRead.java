@@ -15,30 +15,30 @@ final class StaleRead implements Reproduction {
         // With a wide timeout range, the followers elect a new leader long before the old one steps down.
         TestCluster cluster = TestCluster.start(3, properties, 500, 6000);
         Server old = cluster.awaitLeader();
-        steps.say("%s is the leader; write a: %s", old, old.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", old, old.write("a").replyWithin(5000));
         Thread.sleep(500); // the metadata entry that follows each commit advances the commit index again
         if (!control) {
-            steps.say("linearizable read at %s: %s", old, old.read().answerWithin(5000));
+            steps.say("linearizable read at %s: %s", old, old.read().replyWithin(5000));
         }
 
-        cluster.cutOff(old);
+        cluster.partition(old);
         steps.say("%s is isolated from both followers", old);
         steps.say(
                 "linearizable read at isolated %s: %s",
-                old, old.read().answerWithin(300));
+                old, old.read().replyWithin(300));
 
         Server next = cluster.awaitLeaderAmong(cluster.others(old));
-        steps.say("%s is the leader; write b: %s", next, next.write("b").answerWithin(5000));
+        steps.say("%s is the leader; write b: %s", next, next.write("b").replyWithin(5000));
 
         int stale = 0;
         String last = "";
         while (old.leads()) {
-            String answer = old.read().answerWithin(300);
-            if (!answer.equals(last)) {
-                steps.say("linearizable read at %s, sent after b was acknowledged: %s", old, answer);
-                last = answer;
+            String response = old.read().replyWithin(300);
+            if (!response.equals(last)) {
+                steps.say("linearizable read at %s, sent after b was acknowledged: %s", old, response);
+                last = response;
             }
-            if (answer.equals("OK [a]")) {
+            if (response.equals("OK [a]")) {
                 stale++;
             }
             Thread.sleep(50);

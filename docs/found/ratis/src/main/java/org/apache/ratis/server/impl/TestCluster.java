@@ -28,7 +28,7 @@ import org.apache.ratis.util.TimeDuration;
 final class TestCluster {
     private final List<Server> servers;
     /** One side of the partition; all other servers form the other side. */
-    private volatile Set<RaftPeerId> cutOff = Set.of();
+    private volatile Set<RaftPeerId> partitioned = Set.of();
 
     /** Starts servers whose election timeout is random within the given range. */
     static TestCluster start(
@@ -72,12 +72,12 @@ final class TestCluster {
     }
 
     /** Partitions the given servers from the rest, replacing any earlier partition. */
-    void cutOff(Server... some) {
-        cutOff = Stream.of(some).map(Server::id).collect(Collectors.toUnmodifiableSet());
+    void partition(Server... some) {
+        partitioned = Stream.of(some).map(Server::id).collect(Collectors.toUnmodifiableSet());
     }
 
     void heal() {
-        cutOff();
+        partition();
     }
 
     /** Installs the code injections that Ratis runs when a server receives a request. */
@@ -96,7 +96,7 @@ final class TestCluster {
     }
 
     private void refuseIfCut(RaftPeerId from, RaftPeerId to) {
-        if (cutOff.contains(from) != cutOff.contains(to)) {
+        if (partitioned.contains(from) != partitioned.contains(to)) {
             throw new IllegalStateException("the link from " + from + " to " + to + " is partitioned");
         }
     }

@@ -21,7 +21,7 @@ final class ProxyFixture implements AutoCloseable {
     static final Link TO_B = new Link(Node.CLIENTS, B);
     static final Link FROM_B = TO_B.reversed();
     private static final int TIMEOUT_MILLIS = 10_000;
-    /** How long a socket must receive nothing to count as silent. */
+    /** The time without data after which a socket counts as silent. */
     private static final int SILENCE_MILLIS = 250;
 
     final LinkProxy proxy = LinkProxy.of(List.of(A, B), new SplittableRandom(7));

@@ -27,7 +27,7 @@ final class LastWriteWinsStore implements Services.Service {
         replicas.get(mergeTarget).mergeFrom(replicas.get(1 - mergeTarget));
         // Unlike the other stores, lww-kv ignores create_if_not_exists.
         return KeyRequest.of(body.without("create_if_not_exists"))
-                .map(request -> replicas.get(random.nextInt(replicas.size())).answer(request));
+                .map(request -> replicas.get(random.nextInt(replicas.size())).execute(request));
     }
 
     /** A value and the Lamport timestamp of its write. The replica number breaks ties. */
@@ -52,7 +52,7 @@ final class LastWriteWinsStore implements Services.Service {
                     values.merge(key, written, (own, theirs) -> theirs.isNewerThan(own) ? theirs : own));
         }
 
-        ObjectNode answer(KeyRequest request) {
+        ObjectNode execute(KeyRequest request) {
             TimestampedValue current = values.get(request.key());
             KeyRequest.Effect effect = request.applyTo(current == null ? null : current.value());
             if (effect.written() != null) {

@@ -31,10 +31,10 @@ final class SequentialStore implements Services.Service {
 
     @Override
     public Optional<ObjectNode> respond(String client, ObjectNode body) {
-        return KeyRequest.of(body).map(request -> answer(client, request));
+        return KeyRequest.of(body).map(request -> execute(client, request));
     }
 
-    private ObjectNode answer(String client, KeyRequest request) {
+    private ObjectNode execute(String client, KeyRequest request) {
         long oldest = Math.max(lastObserved.getOrDefault(client, 0L), newest - RETAINED_STATES + 1);
         long state = random.nextLong(Math.max(0, oldest), newest + 1);
         JsonNode staleValue = value(request.key(), state);

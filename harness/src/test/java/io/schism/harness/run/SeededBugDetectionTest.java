@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Detection is probabilistic and may take several runs, but the control must pass every time.
  */
 @Timeout(900)
-class ConvictionTest {
+class SeededBugDetectionTest {
     private static final int MAX_RUNS = 6;
 
     @TempDir

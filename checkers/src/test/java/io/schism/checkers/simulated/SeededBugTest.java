@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A seeded bug is convicted, and the same clients on the sound store never are. */
-class RedGateTest {
+/** Tests that each checker detects its seeded bug and never reports the correct store as invalid. */
+class SeededBugTest {
     private static final int SEEDS = 200;
     private static final int OPERATIONS = 200;
 
@@ -22,23 +22,23 @@ class RedGateTest {
     }
 
     static List<Scenario> all() {
-        return Stream.concat(Scenarios.all().stream(), Scenarios.confused().stream())
+        return Stream.concat(Scenarios.all().stream(), Scenarios.ambiguous().stream())
                 .toList();
     }
 
-    private static CheckResult judge(Scenario scenario, long seed, double broken) {
+    private static CheckResult check(Scenario scenario, long seed, double bugProbability) {
         Store store = scenario.store()
-                .make(RandomGeneratorFactory.of("L64X128MixRandom").create(seed + 1_000_000), broken);
-        History history = Clients.run(seed, OPERATIONS, store, scenario.generator(), scenario.finals());
+                .create(RandomGeneratorFactory.of("L64X128MixRandom").create(seed + 1_000_000), bugProbability);
+        History history = Clients.run(seed, OPERATIONS, store, scenario.generator(), scenario.finalRequests());
         return scenario.checker().check(history, Budget.ofDefaults());
     }
 
     @ParameterizedTest
     @MethodSource("all")
-    void neverConvictsASoundStore(Scenario scenario) {
+    void neverReportsInvalidForCorrectStore(Scenario scenario) {
         int valid = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            CheckResult result = judge(scenario, seed, 0);
+            CheckResult result = check(scenario, seed, 0);
 
             assertThat(result.verdict())
                     .as("%s, seed %d: %s %s", scenario, seed, result.reason(), result.evidence())
@@ -50,17 +50,17 @@ class RedGateTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void convictsABrokenStore(Scenario scenario) {
-        int convicted = 0;
+    void detectsSeededBug(Scenario scenario) {
+        int detections = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            CheckResult result = judge(scenario, seed, 0.2);
+            CheckResult result = check(scenario, seed, 0.2);
 
             if (result.verdict() == Verdict.INVALID) {
-                convicted++;
+                detections++;
                 assertThat(result.evidence()).as("%s, seed %d", scenario, seed).isNotEmpty();
                 assertThat(result.reason()).isNotBlank();
             }
         }
-        assertThat(convicted).as("%s: convictions of %d", scenario, SEEDS).isGreaterThan(SEEDS * 8 / 10);
+        assertThat(detections).as("%s: detections of %d", scenario, SEEDS).isGreaterThan(SEEDS * 8 / 10);
     }
 }
