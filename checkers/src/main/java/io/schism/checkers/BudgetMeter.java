@@ -3,8 +3,8 @@ package io.schism.checkers;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks how much of a {@link Budget} a running check has used, and throws {@link BudgetExceededException} when a limit is
- * exceeded. The threads of one check may share a meter.
+ * Tracks how much of a {@link Budget} a running check has used, and throws {@link BudgetExceededException} when a limit
+ * is exceeded. The threads of one check may share a meter.
  */
 public final class BudgetMeter {
     private static final int WORK_PER_DEADLINE_CHECK = 1 << 16;

@@ -61,8 +61,8 @@ public record CheckResult(
 
     /**
      * Returns the time at which the first violation completed, in nanoseconds on the history's clock. Uses
-     * {@link #FIRST_VIOLATION_NANOS} if the checker reports it, and otherwise the earliest evidence. Empty if there is no violation or
-     * the operations have no timestamps.
+     * {@link #FIRST_VIOLATION_NANOS} if the checker reports it, and otherwise the earliest evidence. Empty if there is
+     * no violation or the operations have no timestamps.
      */
     public OptionalLong firstViolationTime() {
         LongStream own = details.get(FIRST_VIOLATION_NANOS) instanceof Long first

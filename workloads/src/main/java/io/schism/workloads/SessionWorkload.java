@@ -15,7 +15,10 @@ public interface SessionWorkload extends Workload {
     @Override
     List<Class<?>> requiredCapabilities();
 
-    /** Creates a client on the session. The session has everything in {@link #requiredCapabilities} and is closed after the client. */
+    /**
+     * Creates a client on the session. The session has everything in {@link #requiredCapabilities} and is closed after
+     * the client.
+     */
     Client client(Session session);
 
     @Override

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The anomalies are {@code stale-list}, {@code incomplete-list}, {@code mixed-list} (an object from a later
  * revision), {@code stale-cache}, {@code missed-event}, {@code early-bookmark}, {@code repeated-event},
- * {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code failed-write-applied} and {@code lease-expired-early}.
- * Ignores the budget.
+ * {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code failed-write-applied} and
+ * {@code lease-expired-early}. Ignores the budget.
  */
 public final class ApiObjects implements Checker {
     private static final String NAME = "kubernetes";

@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * Completions may therefore report their {@code "term"} and their revision ({@code "at"}). A keep-alive then constrains
  * only reads at revisions that were reached in its term.
  *
- * <p>The anomalies are {@code expired-early}, {@code expired-late}, and {@code renewed-after-revocation}: a leader extended a
- * lease whose revocation was acknowledged in its own term. Runs in one pass and ignores the time budget.
+ * <p>The anomalies are {@code expired-early}, {@code expired-late}, and {@code renewed-after-revocation}: a leader
+ * extended a lease whose revocation was acknowledged in its own term. Runs in one pass and ignores the time budget.
  */
 public final class Lease implements Checker {
     private static final String NAME = "lease";

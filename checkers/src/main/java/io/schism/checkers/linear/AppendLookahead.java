@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *       write of such a prefix can still take effect before it returns. A configuration that meets neither condition is
  *       dropped immediately.
  *   <li>If the current value is not a prefix of any read that could still observe it, it must be overwritten and no
- *       longer matters. All such values collapse into the single state {@link #UNOBSERVED}, which appends do not change.
+ *       longer matters. All such values collapse into the single state {@link #UNOBSERVED}, which appends do not
+ *       change.
  * </ol>
  */
 final class AppendLookahead {

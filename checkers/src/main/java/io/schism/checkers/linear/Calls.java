@@ -183,8 +183,8 @@ final class Calls {
      * Returns the prefix that ends with the completion at the given history index. Calls still pending there become
      * indeterminate. Every prefix of a linearizable history is linearizable.
      *
-     * @param pendingAction maps the invocation index of a pending call to its action without a response, or to null if the
-     *     call can be ignored
+     * @param pendingAction maps the invocation index of a pending call to its action without a response, or to null if
+     *     the call can be ignored
      */
     Calls upTo(int index, IntFunction<@Nullable Action> pendingAction) {
         BitSet kept = new BitSet();

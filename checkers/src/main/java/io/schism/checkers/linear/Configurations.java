@@ -4,8 +4,8 @@ import io.schism.checkers.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * An insertion-ordered set of configurations in which none covers another ({@link ConfigurationLayout#covers}), packed into one
- * array of longs. Not thread-safe.
+ * An insertion-ordered set of configurations in which none covers another ({@link ConfigurationLayout#covers}), packed
+ * into one array of longs. Not thread-safe.
  */
 final class Configurations {
     private static final int NONE = -1;

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A variant of {@link ReferenceSearch} that records its paths. Lists the possible linearization orders of a few calls and
- * the states they lead to, for use as evidence.
+ * A variant of {@link ReferenceSearch} that records its paths. Lists the possible linearization orders of a few calls
+ * and the states they lead to, for use as evidence.
  */
 final class Linearizations {
     /** A search node: a configuration, its parent node, and the call that was applied to the parent. */

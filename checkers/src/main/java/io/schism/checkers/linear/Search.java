@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017, section 4), optimized to keep
- * the set of configurations small. As in {@link ReferenceSearch}, pending calls are applied only when a call returns, and
- * the returning call must have taken effect by then. The optimizations are:
+ * the set of configurations small. As in {@link ReferenceSearch}, pending calls are applied only when a call returns,
+ * and the returning call must have taken effect by then. The optimizations are:
  *
  * <ol>
  *   <li><b>Eager reads.</b> A pending call that never changes the state is applied as soon as it is legal. Any
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Unobserved overwrites.</b> When an overwrite is applied, any other pending overwrite may have taken effect
  *       unobserved just before it. Instead of branching, the search marks such a call as <em>free</em>: it may return
  *       without being applied, or be applied later. An overwrite that writes the current value is also free.
- *   <li><b>Covering.</b> A configuration is dropped if another allows all of its continuations ({@link ConfigurationLayout#covers}).
+ *   <li><b>Covering.</b> A configuration is dropped if another allows all of its continuations
+ *       ({@link ConfigurationLayout#covers}).
  *   <li><b>Unobserved steps.</b> If an overwrite or an indeterminate call enables no eager read, it is not followed
  *       directly by an overwrite. Its effect would never be observed, and omitting it leads to a configuration that
  *       covers the result.

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an element is added more than once, the add that was invoked first gets the element's level, because it is the
  * least constrained. Every other add is raised to the highest level that completed before its invocation, which is the
- * lowest level it can have. Unobserved indeterminate adds are dropped ({@link UnobservedCalls}). An indeterminate add of an
- * observed element counts only if it was invoked first, and is treated as never returning.
+ * lowest level it can have. Unobserved indeterminate adds are dropped ({@link UnobservedCalls}). An indeterminate add
+ * of an observed element counts only if it was invoked first, and is treated as never returning.
  */
 final class SetMonitor {
     private final Calls calls;

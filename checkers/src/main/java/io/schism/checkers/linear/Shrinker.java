@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reduces the calls on a key to a small counterexample. The selected calls are unmodified and fail on their own at the
  * same call, the <em>target</em>. To stay representative of the whole history, the selection includes the deciding
- * calls ({@link ViolationReason}). If few extra calls are needed, it also reproduces the exact states that the target could
- * have observed.
+ * calls ({@link ViolationReason}). If few extra calls are needed, it also reproduces the exact states that the target
+ * could have observed.
  *
  * <p>Tries increasingly long suffixes that end at the target, then removes calls in decreasing chunks (after Zeller and
  * Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>, IEEE TSE 28(2), 2002). Deterministic unless the
@@ -62,8 +62,8 @@ final class Shrinker {
      * A shrunk counterexample.
      *
      * @param states all states that the target could have observed in the whole history; empty if unknown or too many
-     * @param unobserved the number of unobserved indeterminate calls that were dropped; other states are possible if they
-     *     took effect
+     * @param unobserved the number of unobserved indeterminate calls that were dropped; other states are possible if
+     *     they took effect
      */
     record Counterexample(Calls calls, Set<Object> states, int unobserved) {}
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * memories</i>, SIAM J. Comput. 26(4), 1997, section 4 (known read mapping, chains of read-modify-writes), extended to
  * indeterminate calls.
  *
- * <p><b>Indeterminate calls.</b> Unobserved calls are dropped first ({@link UnobservedCalls}). Each value has one writer,
- * so every remaining indeterminate call wrote an observed value and therefore took effect. It is treated as never
- * returning.
+ * <p><b>Indeterminate calls.</b> Unobserved calls are dropped first ({@link UnobservedCalls}). Each value has one
+ * writer, so every remaining indeterminate call wrote an observed value and therefore took effect. It is treated as
+ * never returning.
  *
  * <p><b>Blocks.</b> The register holds a value from its write, through its reads, until the next write. If a
  * compare-and-set replaces the value, that call and its new value follow immediately. The calls thus form blocks, each

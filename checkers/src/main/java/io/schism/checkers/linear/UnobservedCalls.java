@@ -104,7 +104,8 @@ final class UnobservedCalls {
     }
 
     /**
-     * Replaces each indeterminate call whose values no call needs with its {@linkplain Action#anonymous anonymous form}.
+     * Replaces each indeterminate call whose values no call needs with its {@linkplain Action#anonymous anonymous
+     * form}.
      */
     private static Calls anonymized(Calls calls) {
         Map<Object, Integer> needed = new HashMap<>();

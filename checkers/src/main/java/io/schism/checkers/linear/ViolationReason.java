@@ -419,7 +419,9 @@ record ViolationReason(
             return call(invocation) + " had already " + outcome(invocation);
         }
 
-        /** Describes an {@code ok} completion: {@code returned 1 at 12.300 s}, or {@code succeeded} without a result. */
+        /**
+         * Describes an {@code ok} completion: {@code returned 1 at 12.300 s}, or {@code succeeded} without a result.
+         */
         String outcome(int invocation) {
             Operation request = history.get(invocation);
             Operation response = history.get(history.pairOf(invocation));

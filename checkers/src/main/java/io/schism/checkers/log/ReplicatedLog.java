@@ -330,7 +330,9 @@ public final class ReplicatedLog implements Checker {
             return Formats.at(history.get(index).time());
         }
 
-        /** Returns these completions with their invocations. Poll results are omitted, because they can be very long. */
+        /**
+         * Returns these completions with their invocations. Poll results are omitted, because they can be very long.
+         */
         private List<Operation> evidence(int... ends) {
             List<Operation> evidence = new ArrayList<>();
             for (int end : ends) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * invocation, as a write does, is ignored, and so are {@code info} and {@code fail} completions. Each key is a separate
  * value.
  *
- * <p>The anomaly is {@code non-monotonic-read}: a call returned a lower value than one that completed before it was invoked.
- * Runs in one pass and ignores the budget.
+ * <p>The anomaly is {@code non-monotonic-read}: a call returned a lower value than one that completed before it was
+ * invoked. Runs in one pass and ignores the budget.
  */
 public final class Monotonic implements Checker {
     private static final String NAME = "monotonic";

@@ -386,7 +386,9 @@ public final class Replay implements Checker {
             return request + " " + completion.origin() + " returned revision " + revision + Witnesses.time(completion);
         }
 
-        /** Returns the key of a single-key read if it changed after the revision, which shows the staleness; else null. */
+        /**
+         * Returns the key of a single-key read if it changed after the revision, which shows the staleness; else null.
+         */
         private @Nullable String changedKey(StoreRequest request, long revision) {
             return request instanceof Get get
                             && get.keys().end() == null

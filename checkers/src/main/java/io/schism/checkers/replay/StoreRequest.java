@@ -507,8 +507,8 @@ public sealed interface StoreRequest {
      * The options of a watch on a key or a range.
      *
      * @param previous whether events include prev_kv
-     * @param idleWatches the number of additional watches on the same connection. Their keys are never written, so any event
-     *     that they deliver is a violation.
+     * @param idleWatches the number of additional watches on the same connection. Their keys are never written, so any
+     *     event that they deliver is a violation.
      */
     record WatchOptions(KeyRange keys, boolean previous, long idleWatches) {
         private Fields.Builder json() {

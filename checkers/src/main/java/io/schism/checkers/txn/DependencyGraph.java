@@ -72,8 +72,8 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
          * in the list, and one for those after it.
          *
          * @param writers must not contain duplicates, or a reader could reach itself
-         * @param maxDirectEdges the maximum number of pairs that get direct edges; above it, the number of edges is linear in
-         *     the number of readers and writers
+         * @param maxDirectEdges the maximum number of pairs that get direct edges; above it, the number of edges is
+         *     linear in the number of readers and writers
          */
         void addAntiDependencies(IntList readers, IntList writers, int maxDirectEdges) {
             if ((long) readers.size() * writers.size() <= maxDirectEdges) {

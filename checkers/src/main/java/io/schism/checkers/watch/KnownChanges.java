@@ -116,7 +116,8 @@ public final class KnownChanges {
 
     /**
      * Returns the state of a key just before a revision, to check a client that saw the value written at revision
-     * {@code observedRevision}. Any known later change proves that value stale, even if watches do not cover all revisions.
+     * {@code observedRevision}. Any known later change proves that value stale, even if watches do not cover all
+     * revisions.
      */
     public PriorState before(String key, long revision, long observedRevision) {
         PriorState before = before(key, revision);

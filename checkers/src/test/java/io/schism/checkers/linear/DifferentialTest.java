@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares every algorithm with brute force on small random histories of every model, and with {@link ReferenceSearch} on
- * larger ones. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
+ * Compares every algorithm with brute force on small random histories of every model, and with {@link ReferenceSearch}
+ * on larger ones. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class DifferentialTest {

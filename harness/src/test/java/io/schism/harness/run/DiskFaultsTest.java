@@ -118,7 +118,9 @@ final class DiskFaultsTest {
         assertThat(outcome.directory().resolve("data")).doesNotExist();
     }
 
-    /** The control is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in this setting. */
+    /**
+     * The control is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in this setting.
+     */
     @Test
     void detectsLostWritesWhenEtcdSkipsFsync() throws Exception {
         Requires.etcd();

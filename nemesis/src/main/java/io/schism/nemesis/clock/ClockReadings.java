@@ -36,7 +36,8 @@ final class ClockReadings {
     }
 
     /**
-     * Creates readings for a steady skew, where the latest reading counts. {@code clockName} names the clock in messages.
+     * Creates readings for a steady skew, where the latest reading counts. {@code clockName} names the clock in
+     * messages.
      */
     static ClockReadings of(String clockName, List<Node> nodes, SharedProcesses processes) {
         return new ClockReadings(false, clockName, nodes, processes);

@@ -257,7 +257,8 @@ public final class FaultVariant {
         }
 
         /**
-         * Declares a required control. {@code unsupportedReason} returns why the control does not support the fault, or empty.
+         * Declares a required control. {@code unsupportedReason} returns why the control does not support the fault, or
+         * empty.
          */
         public <P> Builder needs(Control<P> control, Function<P, Optional<String>> unsupportedReason) {
             needs.put(

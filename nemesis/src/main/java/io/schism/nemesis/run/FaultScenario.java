@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * A targeted fault scenario: a sequence of faults that provokes a condition under which replicated systems tend to
- * fail. No scenario is specific to one bug or system. The timings assume an election timeout of 1 s; {@link ScenarioScheduler}
- * extends the hold times if a scenario misses its condition.
+ * fail. No scenario is specific to one bug or system. The timings assume an election timeout of 1 s;
+ * {@link ScenarioScheduler} extends the hold times if a scenario misses its condition.
  */
 public enum FaultScenario {
     /**

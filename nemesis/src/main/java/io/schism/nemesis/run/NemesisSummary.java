@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * @param verified the number of injected faults that were verified
  * @param healed the number of injected faults that were healed
  * @param missed the faults that were skipped or had no measurable effect, in the order in which that was determined
- * @param injectedFamilies the families with a fault that was verified, or was certainly active but had nothing to affect
+ * @param injectedFamilies the families with a fault that was verified, or was certainly active but had nothing to
+ *     affect
  * @param problems the errors that occurred
  * @param latencies the injection latency of every injected fault, by family
  */

@@ -24,10 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules targeted faults during a run. Each round runs every {@link FaultScenario} once, in a seeded random order. From the
- * second round on, slow scenarios are included, and scenarios whose condition has not yet occurred run first with
- * longer hold times. After a near miss, the scenario is repeated immediately with longer hold times, at most once per
- * round. Not thread-safe.
+ * Schedules targeted faults during a run. Each round runs every {@link FaultScenario} once, in a seeded random order.
+ * From the second round on, slow scenarios are included, and scenarios whose condition has not yet occurred run first
+ * with longer hold times. After a near miss, the scenario is repeated immediately with longer hold times, at most once
+ * per round. Not thread-safe.
  */
 public final class ScenarioScheduler {
     /** The value of {@code --faults} that selects targeted faults. */

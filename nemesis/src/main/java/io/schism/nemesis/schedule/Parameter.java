@@ -34,7 +34,8 @@ public final class Parameter<T> {
     /**
      * Creates a parameter with a custom parser.
      *
-     * @param defaultValue the default as written in a plan, or the range of a random default: {@code "random, 11ms to 288s"}
+     * @param defaultValue the default as written in a plan, or the range of a random default: {@code "random, 11ms to
+     *     288s"}
      * @param range a description of the valid values that completes "must be"
      * @param parser the parser, which returns empty for invalid values
      */

@@ -30,7 +30,8 @@ public interface SnapshotControl {
      * Stages the snapshot next to the data of a node, which may be running. All error-prone work happens here, before
      * any data is destroyed.
      *
-     * @param revisionBump the amount to bump the revision by, so that clients notice that their revisions are gone; 0 for none
+     * @param revisionBump the amount to bump the revision by, so that clients notice that their revisions are gone; 0
+     *     for none
      * @throws io.schism.nemesis.FaultException on failure, leaving the node's data unchanged
      */
     void stage(SavedSnapshot snapshot, Node node, long revisionBump);

@@ -4,8 +4,8 @@ import io.schism.checkers.replica.Observation;
 import java.util.Optional;
 
 /**
- * Inspects the local state of the node that a session is pinned to. Only {@link #appliedState} goes through consensus. All
- * methods throw {@link StoreException} on failure.
+ * Inspects the local state of the node that a session is pinned to. Only {@link #appliedState} goes through consensus.
+ * All methods throw {@link StoreException} on failure.
  */
 public interface Replica {
     /** Returns the node's current status. */

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that every list contains all instances that are definitely alive and none that is definitely dead.
  *
- * <p>Each list is expanded into one read per instance, and {@link FaultAwareLeaseChecker} checks those reads like leased keys. A
- * listed instance that was never registered is a {@code ghost}. The view of a follower that has caught up with the
- * store counts as a list. An unlisted instance is skipped if its last operation is more than a minute from the list.
+ * <p>Each list is expanded into one read per instance, and {@link FaultAwareLeaseChecker} checks those reads like
+ * leased keys. A listed instance that was never registered is a {@code ghost}. The view of a follower that has caught
+ * up with the store counts as a list. An unlisted instance is skipped if its last operation is more than a minute from
+ * the list.
  */
 final class DiscoveryChecker implements Checker {
     private static final String NAME = "discovery";

@@ -122,8 +122,8 @@ public final class Generators {
 
     /**
      * Runs each task on every node, where thread {@code i} is connected to node {@code i mod nodes}. If that would
-     * exceed {@code maxOperations} operations, each task runs on a rotating subset of the nodes. An operation that does not
-     * complete {@code ok} is retried on the same node.
+     * exceed {@code maxOperations} operations, each task runs on a rotating subset of the nodes. An operation that does
+     * not complete {@code ok} is retried on the same node.
      *
      * @param tasks the tasks to run
      * @param nodes the number of nodes; nodes without a thread are skipped

@@ -16,9 +16,9 @@ import java.util.List;
  */
 public final class FaultAwareLeaseChecker implements Checker {
     /**
-     * The time by which a key may outlive its lease when no fault is active. etcd revokes expired leases every 500 ms. However,
-     * an overloaded machine can cause an election without any fault. That means 1 to 2 s without a leader, after which
-     * the new leader resets every lease to its TTL plus one election timeout (3 s in total).
+     * The time by which a key may outlive its lease when no fault is active. etcd revokes expired leases every 500 ms.
+     * However, an overloaded machine can cause an election without any fault. That means 1 to 2 s without a leader,
+     * after which the new leader resets every lease to its TTL plus one election timeout (3 s in total).
      */
     public static final Duration EXPIRY_TOLERANCE = Duration.ofSeconds(6);
 

@@ -185,7 +185,8 @@ final class RandomRequests {
     /**
      * Returns a transaction, which may be nested.
      *
-     * @param unwrittenKeys the keys that the outermost transaction has not written yet; stores reject duplicate writes to a key
+     * @param unwrittenKeys the keys that the outermost transaction has not written yet; stores reject duplicate writes
+     *     to a key
      */
     private Txn txn(int depth, List<Integer> unwrittenKeys) {
         List<Comparison> comparisons = new ArrayList<>();

@@ -30,7 +30,8 @@ public final class VdsoClocks implements ClockControl {
      * Creates the clock control for the processes of an environment.
      *
      * @param processes returns the current process of a node, or empty if the node is down
-     * @param withNodeLock runs an action while no other thread can signal or start the node's process; must be reentrant
+     * @param withNodeLock runs an action while no other thread can signal or start the node's process; must be
+     *     reentrant
      * @param refusal returns why this machine does not support clock faults, or empty; called lazily; see
      *     {@link VdsoProbe}
      * @param monotonicRefusal why the monotonic clock of this system must not be skewed, or empty

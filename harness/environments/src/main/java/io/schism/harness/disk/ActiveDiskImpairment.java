@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** An active impairment, which fails or delays some disk operations and counts them. Thread-safe. */
 abstract class ActiveDiskImpairment {
     /**
-     * The interval at which a delayed operation checks whether its caller was killed. The caller cannot exit until the operation
-     * returns.
+     * The interval at which a delayed operation checks whether its caller was killed. The caller cannot exit until the
+     * operation returns.
      */
     private static final long KILL_POLL_MILLIS = 20;
 

@@ -71,8 +71,8 @@ public final class ClusterModel {
 
     /**
      * Returns a model of Raft as described in its paper. The election timeout is between {@code minTimeout} and
-     * {@code maxTimeout}, and the heartbeat interval is half of {@code minTimeout}. Pre-vote, CheckQuorum and client load
-     * are off.
+     * {@code maxTimeout}, and the heartbeat interval is half of {@code minTimeout}. Pre-vote, CheckQuorum and client
+     * load are off.
      */
     public static ClusterModel paper(int nodes, Duration minTimeout, Duration maxTimeout) {
         return new ClusterModel(Protocol.RAFT, nodes, minTimeout.dividedBy(2), minTimeout, maxTimeout);

@@ -34,7 +34,8 @@ public final class NodePoll {
     /**
      * Returns the leader that most nodes report. Returns as soon as a majority agrees, so a hung node causes no delay.
      *
-     * @param reportedLeaders maps the responses so far to the leaders they report, one entry per response that reports a leader
+     * @param reportedLeaders maps the responses so far to the leaders they report, one entry per response that reports
+     *     a leader
      */
     public static <T> Optional<Node> leader(
             List<Node> nodes, Function<Node, Optional<T>> request, Function<Map<Node, T>, List<Node>> reportedLeaders) {

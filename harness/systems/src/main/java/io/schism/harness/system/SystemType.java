@@ -80,8 +80,8 @@ public interface SystemType {
     }
 
     /**
-     * Returns whether the system starts its own nodes. If so, it always has {@link #defaultNodeCount} nodes, and options that
-     * set the environment or the node count are rejected.
+     * Returns whether the system starts its own nodes. If so, it always has {@link #defaultNodeCount} nodes, and
+     * options that set the environment or the node count are rejected.
      */
     default boolean startsOwnNodes() {
         return false;
@@ -161,8 +161,8 @@ public interface SystemType {
     }
 
     /**
-     * Returns the {@link TestedSystem#capabilities capabilities} under default settings. Must work even if the binary is
-     * not installed.
+     * Returns the {@link TestedSystem#capabilities capabilities} under default settings. Must work even if the binary
+     * is not installed.
      */
     default Set<Class<?>> capabilities() {
         return create().capabilities();

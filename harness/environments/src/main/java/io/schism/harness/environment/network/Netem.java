@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
  * The configuration of one netem qdisc.
  *
  * @param arguments the arguments to {@code tc qdisc add}
- * @param fraction the fraction of packets to redirect through this qdisc on a separate device ({@link NetemLanes}); empty
- *     if all packets of the link pass through it ({@link NetemBands})
+ * @param fraction the fraction of packets to redirect through this qdisc on a separate device ({@link NetemLanes});
+ *     empty if all packets of the link pass through it ({@link NetemBands})
  * @param affectedPackets derives the number of affected packets from the qdisc's counters
  */
 record Netem(String arguments, OptionalDouble fraction, ToLongFunction<Counters> affectedPackets) {

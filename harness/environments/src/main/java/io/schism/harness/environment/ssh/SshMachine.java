@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One SSH host. Connecting changes nothing on it; {@link #acquire} acquires it for a run, and {@link #close} cleans it up.
- * Thread-safe.
+ * One SSH host. Connecting changes nothing on it; {@link #acquire} acquires it for a run, and {@link #close} cleans it
+ * up. Thread-safe.
  */
 final class SshMachine implements Machine, AutoCloseable {
     /** A port on which nothing listens. Like the run's other ports, it is below the ephemeral port range. */

@@ -73,8 +73,8 @@ public final class PinnedChannel implements OperatorClient.Connection {
      *
      * @param address the node's address as seen from the harness
      * @param timeout timeout of each call
-     * @param errorClassifier classifies the status of a call that may have reached the node; should use the status code, and the
-     *     text only to distinguish errors that share a code
+     * @param errorClassifier classifies the status of a call that may have reached the node; should use the status
+     *     code, and the text only to distinguish errors that share a code
      */
     public static PinnedChannel open(
             InetSocketAddress address, Duration timeout, Function<Status, Kind> errorClassifier) {

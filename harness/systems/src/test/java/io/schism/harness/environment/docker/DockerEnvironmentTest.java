@@ -271,7 +271,9 @@ class DockerEnvironmentTest {
         CLUSTER.awaitReady();
     }
 
-    /** Returns a command that sends one datagram of {@link #DATAGRAM_BYTES} bytes, including headers, to a closed port. */
+    /**
+     * Returns a command that sends one datagram of {@link #DATAGRAM_BYTES} bytes, including headers, to a closed port.
+     */
     private static String send(Link link) {
         return "printf %0900d 0 >/dev/udp/" + cluster.sidecar(link.to()).address() + "/9";
     }

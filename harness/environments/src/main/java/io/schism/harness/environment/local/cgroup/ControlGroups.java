@@ -86,7 +86,9 @@ public final class ControlGroups implements AutoCloseable {
         return unsupportedReasons;
     }
 
-    /** Returns the directories that {@link #create} will create, so that they can be registered with the reaper first. */
+    /**
+     * Returns the directories that {@link #create} will create, so that they can be registered with the reaper first.
+     */
     public List<Path> paths() {
         return probe().groups().stream().map(RunGroup::path).toList();
     }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * A single-threaded proxy that carries all traffic of a cluster on loopback and can impair either direction between
  * any two nodes. Thread-safe; an impairment is active on all its links when {@link #impair} returns.
  *
- * <p>{@link ActiveLinkImpairment#affected()} counts bytes: those that arrive on an impaired link, those that were queued there when
- * the impairment started, and 60 per connection attempt, the size of a SYN.
+ * <p>{@link ActiveLinkImpairment#affected()} counts bytes: those that arrive on an impaired link, those that were
+ * queued there when the impairment started, and 60 per connection attempt, the size of a SYN.
  *
  * <p>Overhead, measured on two shared cores with {@code ProxyThroughput} (plain sockets, one outstanding 200-byte
  * request per connection): a round trip costs the proxy thread 19 to 35 µs, nearly all in the kernel, and adds 0.1 ms

@@ -109,7 +109,8 @@ public final class NodeClient implements AutoCloseable {
     /**
      * Sends a request and waits for the response.
      *
-     * @param schema the schema of a successful response; a mismatch is recorded as a {@link ProtocolViolations protocol violation}
+     * @param schema the schema of a successful response; a mismatch is recorded as a {@link ProtocolViolations protocol
+     *     violation}
      * @throws StoreException if the node is not running, the request times out or the response is malformed
      */
     public NodeResponse call(String type, Map<String, ?> fields, ResponseSchema schema) {

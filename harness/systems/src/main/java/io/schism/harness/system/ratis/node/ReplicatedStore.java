@@ -64,8 +64,8 @@ final class ReplicatedStore extends BaseStateMachine {
      *     (effectiveCommitIndex starts at 0 instead of -1). A first leader that loses its leadership then commits its
      *     own entry 0, conflicts with every later leader, and never recovers. Nodes that start with the same entry 0
      *     cannot disagree on it.
-     * @param restoreFile the backup file from which an empty node restores its state, if it exists; must be identical on
-     *     all nodes
+     * @param restoreFile the backup file from which an empty node restores its state, if it exists; must be identical
+     *     on all nodes
      */
     ReplicatedStore(boolean commonBootstrap, Path restoreFile) {
         this.commonBootstrap = commonBootstrap;
