@@ -70,6 +70,15 @@ class LearnCommandTest {
     }
 
     @Test
+    void neverSeparatesNumberFromUnit() {
+        String text = "at 14.506 s, (340 µs) 4 min 7 s 10 % 64 MiB 3 seeds";
+        String[] parts = {"at", "14.506 s,", "(340 µs)", "4 min", "7 s", "10 %", "64 MiB", "3", "seeds"};
+
+        assertThat(Wrapping.wrapped(text, 1).lines()).containsExactly(parts);
+        assertThat(CommandLine.unbreakableParts(text)).containsExactly(parts);
+    }
+
+    @Test
     void breaksLinesBetweenWordsAndBetweenIdeographs() {
         assertThat(Wrapping.wrapped("  a  one two three", 12)).isEqualTo("  a  one two\n     three");
         assertThat(Wrapping.wrapped("旧的 leader 不知道，所以回答了", 20)).isEqualTo("旧的 leader 不知道，\n所以回答了");

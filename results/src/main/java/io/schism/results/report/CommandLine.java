@@ -11,7 +11,11 @@ public final class CommandLine {
     private static final Pattern EMBEDDED = Pattern.compile(
             "\\./schism(?: --\\S+ \\S+)* [a-z]+(?: --[\\w-]+(?: [^-\\s]\\S*)?| [\\w.]*[-/\\d][\\w./-]*)*");
 
-    private static final Pattern PART = Pattern.compile("(?:" + EMBEDDED + "|[^ ])++");
+    /** The last digit of a number and the unit that follows it. */
+    private static final String QUANTITY = "\\d (?:ns|µs|ms|s|min|h|%|[KMG]i?B|kB|bytes?)(?![\\w-])";
+
+    private static final Pattern UNBREAKABLE = Pattern.compile(EMBEDDED + "|" + QUANTITY);
+    private static final Pattern PART = Pattern.compile("(?:" + UNBREAKABLE + "|[^ ])++");
 
     private CommandLine() {}
 
@@ -24,12 +28,12 @@ public final class CommandLine {
         return argument.matches("[A-Za-z0-9_@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 
-    /** Returns whether the character at {@code index} is inside a {@code ./schism} command quoted in prose. */
-    public static boolean isInsideCommand(String text, int index) {
-        return EMBEDDED.matcher(text).results().anyMatch(found -> found.start() < index && index < found.end());
+    /** Returns whether a line break before {@code index} would split a {@code ./schism} command or a quantity. */
+    public static boolean isUnbreakable(String text, int index) {
+        return UNBREAKABLE.matcher(text).results().anyMatch(found -> found.start() < index && index < found.end());
     }
 
-    /** Splits prose at spaces for wrapping, but keeps each {@code ./schism} command in one piece. */
+    /** Splits prose at spaces for wrapping, but never within a {@code ./schism} command or before a number's unit. */
     public static List<String> unbreakableParts(String text) {
         return PART.matcher(text).results().map(MatchResult::group).toList();
     }

@@ -63,7 +63,7 @@ public final class Wrapping {
             return false;
         }
         if (last == ' ') {
-            return !CommandLine.isInsideCommand(text, at);
+            return !CommandLine.isUnbreakable(text, at);
         }
         return (next >= IDEOGRAPHS || last >= IDEOGRAPHS) && CLOSING.indexOf(next) < 0 && OPENING.indexOf(last) < 0;
     }
