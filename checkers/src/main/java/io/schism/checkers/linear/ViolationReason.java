@@ -395,6 +395,15 @@ record ViolationReason(
             return description == null ? text(value) : description;
         }
 
+        /** Formats a call's argument. A compare-and-set reads {@code 2 to 0}, as it does in timelines. */
+        private String argument(Operation request) {
+            Object argument = request.value();
+            boolean plainCas = request.f().equals("cas") && model.describe(argument) == null;
+            return plainCas && argument instanceof List<?> pair && pair.size() == 2
+                    ? text(pair.get(0)) + " to " + text(pair.get(1))
+                    : value(argument);
+        }
+
         /** Names a call: {@code write 3 on n2 (operation 7)}. */
         String call(int invocation) {
             return call(invocation, "");
@@ -410,8 +419,8 @@ record ViolationReason(
             int pair = history.pairOf(invocation);
             Operation last = pair == History.NONE ? request : history.get(pair);
             boolean hasArgument = request.value() != null && !QUERIES.contains(request.f());
-            return request.f() + (hasArgument ? " " + value(request.value()) : "") + " " + last.origin() + " ("
-                    + keyPrefix + "operation " + last.index() + ")";
+            return request.f() + (hasArgument ? " " + argument(request) : "") + " " + last.origin() + " (" + keyPrefix
+                    + "operation " + last.index() + ")";
         }
 
         /** Describes an earlier call: {@code write 3 on n2 (operation 7) had already succeeded at 12.100 s}. */

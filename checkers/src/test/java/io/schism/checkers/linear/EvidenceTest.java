@@ -467,6 +467,11 @@ class EvidenceTest {
     private static String describe(String model, Call call) {
         Operation request = call.invocation();
         String argument = request.value() == null ? "" : " " + format(model, request.value());
+        if (request.f().equals("cas")
+                && !model.equals("versioned-register")
+                && request.value() instanceof List<?> pair) {
+            argument = " " + pair.get(0) + " to " + pair.get(1);
+        }
         return request.f() + argument + " by process " + request.process() + " (operation "
                 + call.completion().index() + ")";
     }

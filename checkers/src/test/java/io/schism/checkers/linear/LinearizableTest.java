@@ -234,6 +234,20 @@ class LinearizableTest {
     }
 
     @Test
+    void describesCompareAndSetWithoutRawTuple() {
+        CheckResult result = check("cas-register", """
+                0 invoke write 2
+                0 ok write 2
+                0 invoke cas [2, 0]
+                0 ok cas [2, 0]
+                1 invoke read null
+                1 ok read 2
+                """);
+
+        assertThat(result.reason()).contains("but cas 2 to 0 by process 0 (operation 3) had already succeeded");
+    }
+
+    @Test
     void reportsUnknownWhenOperationIsUnsupported() {
         CheckResult result = check("register", "0 invoke cas [1, 2]\n0 ok cas [1, 2]");
 
