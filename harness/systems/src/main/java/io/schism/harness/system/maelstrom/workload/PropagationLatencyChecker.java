@@ -3,10 +3,10 @@ package io.schism.harness.system.maelstrom.workload;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.set.SetFull;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,17 +26,14 @@ record PropagationLatencyChecker(SetFull set) implements Checker {
         Map<String, @Nullable Object> details = new LinkedHashMap<>(result.details());
         details.put(
                 "summary",
-                String.format(
-                        Locale.ROOT,
-                        "Propagation latency: p50 %.0f ms, p95 %.0f ms, max %.0f ms.",
-                        millis(latencies.get("0.5")),
-                        millis(latencies.get("0.95")),
-                        millis(latencies.get("1.0"))));
+                "Propagation latency: p50 " + duration(latencies.get("0.5")) + ", p95 "
+                        + duration(latencies.get("0.95")) + ", max " + duration(latencies.get("1.0")) + ".");
         return new CheckResult(
                 result.checker(), result.verdict(), result.reason(), details, result.evidence(), result.parts());
     }
 
-    private static double millis(@Nullable Object latency) {
-        return latency instanceof Number number ? number.doubleValue() : 0;
+    private static String duration(@Nullable Object millis) {
+        double value = millis instanceof Number number ? number.doubleValue() : 0;
+        return value == 0 ? "0 ms" : Formats.millis(value);
     }
 }
