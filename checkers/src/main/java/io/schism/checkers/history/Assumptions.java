@@ -12,6 +12,7 @@ final class Assumptions {
     private @Nullable Object initial;
     private boolean realTime = true;
 
+    /** Adds a note for the user: one capitalized sentence without a final period. */
     void note(String message) {
         notes.add(message);
     }

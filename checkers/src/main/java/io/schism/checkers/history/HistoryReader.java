@@ -152,7 +152,7 @@ public final class HistoryReader {
             Assumptions assumptions = new Assumptions();
             String runLabel = "run " + (recorded.size() + 1) + " of " + runs.size();
             if (runs.size() > 1) {
-                assumptions.note(runLabel + " in this file");
+                assumptions.note("This is " + runLabel + " in the file");
             }
             if (source != null) {
                 source.describe(assumptions);

@@ -88,7 +88,7 @@ final class PlumeSource implements OperationSource {
     @Override
     public void describe(Assumptions assumptions) {
         assumptions.noRealTime();
-        assumptions.note("read as the text format of PolySI and Plume: r(key,value,session,transaction)");
+        assumptions.note("Read as the text format of PolySI and Plume: r(key,value,session,transaction)");
         if (!writesInitial) {
             assumptions.initial(INITIAL);
         }

@@ -85,7 +85,7 @@ final class Processes {
         }
         if (completed && !invoked) {
             assumptions.note(
-                    "the file has no invocations, so the order of operations of different processes was not checked");
+                    "The file has no invocations, so the order of operations of different processes was not checked");
             return invoked(TimeOrder.ofCompletions(all, order, assumptions));
         }
         return ascending && order != HistoryOptions.Order.TIME ? all : TimeOrder.apply(all, order, assumptions);

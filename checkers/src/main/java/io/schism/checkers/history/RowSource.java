@@ -323,7 +323,7 @@ final class RowSource implements OperationSource {
 
     @Override
     public void describe(Assumptions assumptions) {
-        assumptions.note("read as Porcupine's rows: calls and returns were sorted and numbered by time"
+        assumptions.note("Read as Porcupine's rows: calls and returns were sorted and numbered by time"
                 + (assumedCodes ? "; assumed that Op 0 is get, 1 is put and 2 is append (see --rename)" : ""));
         if (zero != null) {
             assumptions.initial(zero);

@@ -102,7 +102,7 @@ final class TextSource implements OperationSource {
     @Override
     public void describe(Assumptions assumptions) {
         if (quotedLines > 0) {
-            assumptions.note("skipped " + quotedLines + (quotedLines == 1 ? " line" : " lines")
+            assumptions.note("Skipped " + quotedLines + (quotedLines == 1 ? " line" : " lines")
                     + " in which the log's analysis quotes operations");
         }
     }

@@ -35,7 +35,7 @@ final class TimeOrder {
             List<Operation> sorted = sorted(operations);
             if (canBePaired(sorted)) {
                 assumptions.note(
-                        (order == Order.AUTO ? "the lines are not in time order, so operations" : "operations")
+                        (order == Order.AUTO ? "The lines are not in time order, so operations" : "Operations")
                                 + " were sorted and numbered by timestamp, assuming one clock; use --order lines to keep the line order");
                 return sorted;
             }
@@ -58,7 +58,7 @@ final class TimeOrder {
                 || completions.stream().anyMatch(operation -> operation.ofClient() && operation.time() < 0)) {
             return completions;
         }
-        assumptions.note("the lines are not in time order, so operations were sorted by timestamp");
+        assumptions.note("The lines are not in time order, so operations were sorted by timestamp");
         return completions.stream()
                 .sorted(Comparator.comparingLong(Operation::time))
                 .toList();

@@ -89,7 +89,7 @@ class CheckAssumptionsTest {
     void skipsOperationsQuotedInAnalysisOutput() throws IOException {
         String analysis = "INFO  jepsen.core - Analyzing\n0\t:invoke\t:write\t1\n0\t:invoke\t:write\t2\n";
 
-        assertResult(check(STALE_RUN + analysis, null), 1, "skipped 2 lines");
+        assertResult(check(STALE_RUN + analysis, null), 1, "Skipped 2 lines");
     }
 
     @ParameterizedTest

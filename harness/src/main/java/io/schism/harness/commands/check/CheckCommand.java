@@ -284,8 +284,8 @@ public final class CheckCommand extends Subcommand {
                         .allMatch(run -> IndependentKeys.keyed(run.history()).isPresent()))
                 .flatMap(operation -> task.source().withIndependentKeys());
         List<String> notes = splitSource.isPresent()
-                ? List.of(IndependentKeys.describe(keyed.get())
-                        + ", so values were split into key and value, as with --independent")
+                ? List.of("Split values into key and value, as with --independent: "
+                        + IndependentKeys.describe(keyed.get()))
                 : List.of();
         HistoryChecking.Request request = new HistoryChecking.Request(model, workload, options(), checkBudget, repeat);
         List<CheckOutput.Checked> results = new ArrayList<>();

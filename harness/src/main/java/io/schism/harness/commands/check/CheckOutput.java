@@ -70,7 +70,7 @@ interface CheckOutput {
             if (checked.result().verdict() != Verdict.VALID) {
                 explain(checked);
             }
-            CoverageChecker.in(checked.result()).ifPresent(coverage -> detail("coverage: " + coverage));
+            CoverageChecker.in(checked.result()).ifPresent(coverage -> detail("Coverage: " + coverage));
             out.flush();
         }
 

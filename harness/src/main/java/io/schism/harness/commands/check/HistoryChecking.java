@@ -167,7 +167,7 @@ final class HistoryChecking {
         }
         Optional<String> option = missingOption(invalid);
         if (!guessed) {
-            option.ifPresent(notes::add);
+            option.ifPresent(hint -> notes.add("The history is " + hint));
             return invalid;
         }
         return option.map(hint -> invalid.reason() + "; " + hint + " (otherwise, confirm the violation with --model "
