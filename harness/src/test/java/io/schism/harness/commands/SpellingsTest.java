@@ -104,6 +104,7 @@ class SpellingsTest {
                     pages.filter(file -> file.toString().endsWith(".md")).toList()) {
                 // Maelstrom's command line has a --nemesis of its own.
                 String text = Files.readString(page).replaceAll("(?s)## schism maelstrom test.*?\n## ", "");
+                text = text.replace("`cut`, the blocked links", ""); // a key of the fault log, not a leader fault
                 assertThat(Pattern.compile(pattern).matcher(text).results().map(match -> match.group()))
                         .as("%s", page)
                         .isEmpty();
