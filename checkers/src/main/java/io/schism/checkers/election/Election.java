@@ -74,7 +74,8 @@ public final class Election implements Checker {
         return findings.result(
                 details,
                 leaders.isEmpty() ? "no leader was observed" : null,
-                "one leader per term in " + Formats.count(leaders.size(), "term") + ", and no term decreased");
+                "one leader per term in " + Formats.count(leaders.size(), "term")
+                        + " of the election workload (not Raft terms), and no term decreased");
     }
 
     private static void checkSingleLeader(

@@ -1,9 +1,11 @@
 package io.schism.checkers.liveness;
 
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.stats.UnexpectedErrors;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -77,7 +79,7 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         String error = top.getKey().length() > MAX_ERROR_LENGTH
                 ? top.getKey().substring(0, MAX_ERROR_LENGTH) + "…"
                 : top.getKey();
-        return top.getValue() + " of " + failures.size() + (failures.size() == 1 ? " attempt " : " attempts ") + error;
+        return Formats.count(top.getValue()) + " of " + Formats.count(failures.size(), "attempt") + " " + error;
     }
 
     private String error() {
@@ -87,7 +89,7 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         if (completion.error() == null) {
             return completion.type() == Operation.Type.FAIL ? "failed" : "had an indeterminate outcome";
         }
-        return "ended with \"" + completion.error() + "\"";
+        return "ended with \"" + UnexpectedErrors.message(completion) + "\"";
     }
 
     long start() {

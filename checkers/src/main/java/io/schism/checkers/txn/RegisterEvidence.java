@@ -4,7 +4,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.DependencyCycle.Edge;
-import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.VersionSource.VersionEdges;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the evidence for register anomalies other than dependency cycles. */
 final class RegisterEvidence {
-    private static final String IS_INITIAL = " is the initial value";
-
     private final TransactionTable transactions;
     private final TransactionFormatter formatter;
     private final AnomalyEvidence evidence;
@@ -93,8 +90,7 @@ final class RegisterEvidence {
             int found = all.find(earlier, later);
             if (found < 0) {
                 String first = TransactionFormatter.text(transactions.codes().value(key.code[0]));
-                clauses.add(both
-                        + (key.code[0] == Codes.NIL ? " (null" + IS_INITIAL + ")" : " (" + first + IS_INITIAL + ")"));
+                clauses.add(both + initialBasis(key, first));
                 continue;
             }
             int before = VersionEdges.earlier(all.witnesses()[found]);
@@ -111,6 +107,12 @@ final class RegisterEvidence {
                 details,
                 List.of(),
                 ids.stream().mapToInt(Integer::intValue).toArray());
+    }
+
+    private static String initialBasis(RegisterKey key, String value) {
+        return key.initialIsAssumed()
+                ? " (assuming that " + value + " is the initial value, because no transaction wrote it)"
+                : " (" + value + " is the initial value)";
     }
 
     private static String name(List<Integer> ids, int transaction) {
@@ -165,7 +167,7 @@ final class RegisterEvidence {
 
         private String orderBasis(Reason reason) {
             if (reason.witnesses() == NONE) {
-                return " (" + text(reason.earlier()) + IS_INITIAL + ")";
+                return initialBasis(analysis.load(reason.key()), text(reason.earlier()));
             }
             return " (assuming "
                     + analysis.sources().stream().map(VersionSource::optionName).collect(Collectors.joining(", "))

@@ -99,6 +99,11 @@ final class RegisterKey {
         accesses();
     }
 
+    /** Returns whether the loaded key's initial value is a non-null value that was inferred from the reads. */
+    boolean initialIsAssumed() {
+        return initial == null && code[0] != Codes.NIL;
+    }
+
     /** Infers the initial value: the only unwritten value that was read, or null if there is not exactly one. */
     private long firstValue() {
         long first = Codes.NIL;

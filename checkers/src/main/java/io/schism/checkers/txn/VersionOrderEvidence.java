@@ -3,6 +3,7 @@ package io.schism.checkers.txn;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.Observations.Chain;
 import io.schism.checkers.txn.Polygraph.Conflict;
@@ -25,7 +26,7 @@ final class VersionOrderEvidence {
     /** A longer proof cannot be checked by hand, so only its transactions are given. */
     private static final int MAX_LINES = 100;
 
-    private static final int CASES_IN_SUMMARY = 2;
+    private static final int CASES_IN_SUMMARY = 3;
 
     private final TransactionFormatter formatter;
     private final Observations core;
@@ -69,7 +70,9 @@ final class VersionOrderEvidence {
                         .limit(CASES_IN_SUMMARY)
                         .map(line -> "; " + line)
                         .collect(Collectors.joining())
-                + (cases.size() > CASES_IN_SUMMARY ? "; and so on, " + cases.size() + " cases in all" : "");
+                + (cases.size() > CASES_IN_SUMMARY
+                        ? "; and " + Formats.count(cases.size() - CASES_IN_SUMMARY, "more case")
+                        : "");
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("model", level.model());
         details.put("transactions", formatter.invocations(members));

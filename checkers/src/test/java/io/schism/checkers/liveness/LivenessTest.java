@@ -54,7 +54,7 @@ class LivenessTest {
         assertThat(run().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run().reason())
                 .isEqualTo("no " + stopped + " succeeded after 19.0 s, although clients tried until 30.9 s:"
-                        + " 120 of 120 attempts ended with \"" + error + "\"");
+                        + " 120 of 120 attempts ended with \"" + error.replace("other: ", "") + "\"");
         assertThat(file().reason()).isEqualTo(run().reason());
         assertThat(guarantee().verdict()).isEqualTo(Verdict.INVALID);
     }
@@ -81,6 +81,15 @@ class LivenessTest {
         }
 
         assertThat(run().verdict()).isEqualTo(verdict);
+    }
+
+    @Test
+    void separatesThousandsOfAttempts() {
+        ok("read", 0, 120);
+        send("write", 0, 120, Type.FAIL, QUOTA);
+
+        assertThat(run().reason())
+                .endsWith("1,200 of 1,200 attempts ended with \"etcdserver: mvcc: database space exceeded\"");
     }
 
     @Test

@@ -71,7 +71,13 @@ class PreloadedRowsTest {
         CheckResult result = new RwRegister(SERIALIZABLE).check(TxnHistory.concurrent("wx1 wy1", "rx9 ry1"), BUDGET);
 
         assertThat(result.reason())
-                .contains("T1 read key x as 9 and T2 wrote the later version 1 (9 is the initial value)");
+                .contains("T1 read key x as 9 and T2 wrote the later version 1"
+                        + " (assuming that 9 is the initial value, because no transaction wrote it)");
+        IsolationOptions nine = IsolationOptions.builder().initial(9L).build();
+        assertThat(new RwRegister(nine)
+                        .check(TxnHistory.concurrent("wx1 wy1", "rx9 ry1"), BUDGET)
+                        .reason())
+                .contains("(9 is the initial value)");
     }
 
     @Test
