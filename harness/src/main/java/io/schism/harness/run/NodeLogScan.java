@@ -1,6 +1,7 @@
 package io.schism.harness.run;
 
 import io.schism.checkers.Formats;
+import io.schism.results.store.RunDirectory;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * Reports the uncaught exceptions and panics in the node logs of a run as notes. They do not change the verdict: a node
  * may panic on purpose, for example when a fault has corrupted its files.
  */
-final class NodeLogScan {
+public final class NodeLogScan {
     private static final int MAX_NOTES = 5;
     private static final int MAX_LINE_LENGTH = 2_000;
     private static final int MAX_QUOTE_LENGTH = 300;
@@ -55,6 +56,13 @@ final class NodeLogScan {
     }
 
     private NodeLogScan() {}
+
+    /** Returns the notes of a finished run that this scan produced. */
+    public static List<String> recordedNotes(RunDirectory run) {
+        return run.readNotes().stream()
+                .filter(note -> note.contains("uncaught exception"))
+                .toList();
+    }
 
     /** Returns one note for each distinct failure in the logs under {@code nodes/NODE/} of a run directory. */
     static List<String> notes(Path run) {

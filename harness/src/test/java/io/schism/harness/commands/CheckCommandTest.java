@@ -343,4 +343,15 @@ class CheckCommandTest {
             assertThat(run.out()).isEmpty();
         }
     }
+
+    @Test
+    void repeatsNoteAboutUncaughtExceptions(@TempDir Path run) throws IOException {
+        Path recorded = Path.of("src/test/resources/io/schism/harness/previous-release/run");
+        Files.copy(recorded.resolve("history.jsonl"), run.resolve("history.jsonl"));
+        Files.copy(recorded.resolve("run.json"), run.resolve("run.json"));
+        String note = "uncaught exception or panic on n1: panic: index 17 is missing (nodes/n1/output.log:1)";
+        RunStore.open(run).writeVerdict(CheckResult.unknown("run", "stopped early"), List.of(note));
+
+        assertThat(CommandRun.of("check", run.toString()).out()).contains(note);
+    }
 }

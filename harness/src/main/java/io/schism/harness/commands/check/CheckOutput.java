@@ -38,7 +38,7 @@ interface CheckOutput {
      * @param millis the checking time in milliseconds; the median if the check was repeated
      * @param history the checked history
      * @param dropped a description of the truncated tail that the reader skipped, if any
-     * @param notes the assumptions made, one sentence each
+     * @param notes the assumptions made and the run's uncaught exceptions, one sentence each
      */
     record Checked(
             Path path,

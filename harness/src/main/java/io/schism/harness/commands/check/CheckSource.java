@@ -74,6 +74,11 @@ interface CheckSource {
     /** Reads the history of each run in the source; there is at least one. */
     List<RecordedHistory> read() throws IOException;
 
+    /** Returns findings that were recorded with the history and are not part of it. */
+    default List<String> notes() {
+        return List.of();
+    }
+
     /**
      * Returns the checker to use without {@code --model} or {@code --workload}, or empty if the source names none.
      *

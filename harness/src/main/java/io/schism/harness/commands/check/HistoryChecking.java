@@ -55,6 +55,7 @@ final class HistoryChecking {
         this.request = request;
         this.notes = new ArrayList<>(recorded.notes());
         this.notes.addAll(notes);
+        this.notes.addAll(source.notes());
         this.options = request.options();
         this.name = request.model() != null ? request.model() : request.workload();
     }

@@ -11,6 +11,7 @@ import io.schism.checkers.replica.ReplicaConsistency;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.custom.OwnSystems;
 import io.schism.harness.run.CombinedChecker;
+import io.schism.harness.run.NodeLogScan;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -66,6 +67,11 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
     @Override
     public List<RecordedHistory> read() throws IOException {
         return HistoryReader.readRuns(run.historyFile(), options);
+    }
+
+    @Override
+    public List<String> notes() {
+        return NodeLogScan.recordedNotes(run);
     }
 
     @Override
