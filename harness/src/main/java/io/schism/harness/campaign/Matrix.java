@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.Formats;
 import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.system.Spelling;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Aliases;
@@ -132,8 +133,7 @@ record Matrix(
         private static String requireKnown(String system) {
             if (!Systems.names().contains(system)) {
                 throw new InvalidValueException(
-                        "/system",
-                        "system (" + system + ") is unknown; choose one of " + String.join(", ", Systems.names()));
+                        "/system", "system (" + system + ") is unknown" + Spelling.hint(system, Systems.names()));
             }
             return system;
         }

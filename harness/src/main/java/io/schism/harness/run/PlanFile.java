@@ -34,8 +34,8 @@ public final class PlanFile {
             }
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
-                    "--plan " + file + ", line " + number
-                            + ", is not valid JSON; use the faults.jsonl of a run or builtin:NAME",
+                    "--plan " + file + " is not a fault plan: line " + number
+                            + " is not a JSON object; use the faults.jsonl of a run or builtin:NAME",
                     e);
         } catch (IOException e) {
             throw new IllegalArgumentException(

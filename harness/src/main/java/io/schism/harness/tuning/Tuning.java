@@ -71,8 +71,8 @@ public final class Tuning {
                     + calibration.problem().orElse("the time ran out; increase --budget"));
         }
         if (calibration.lost().size() < Check.MIN_FAILOVERS) {
-            progress.accept("only " + calibration.lost().size() + " of " + Check.MIN_FAILOVERS
-                    + " failovers were measured, so the simulation is poorly calibrated; increase --budget");
+            progress.accept("measured only " + calibration.lost().size() + " of the required " + Check.MIN_FAILOVERS
+                    + " failovers, so the simulation is poorly calibrated; increase --budget");
         }
         Duration disk =
                 calibration.recovery().map(recovery -> disk(first, recovery)).orElse(conditions.sync());

@@ -52,7 +52,7 @@ class MatrixTest {
             faults: [kil]                              | 1: fault (kil) is not known
             faults:\\n  - kill\\n  - pause\\n  - kil    | 4: fault (kil) is not known
             targets:\\n  - version: 3                   | 2: a target has no system
-            targets:\\n  - system: ectd\\nfaults: [kill] | 2: system (ectd) is unknown; choose one of
+            targets:\\n  - system: ectd\\nfaults: [kill] | 2: system (ectd) is unknown; did you mean etcd?
             workloads:\\n  - storr\\nfaults: [kill]    | 2: workload (storr) is not known
             targets: [{system: ratis, environment: x}]   | 1: environment (x) must be local, docker or ssh
             targets: [{system: ratis, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] must be set together

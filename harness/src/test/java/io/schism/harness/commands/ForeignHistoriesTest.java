@@ -108,7 +108,7 @@ class ForeignHistoriesTest {
 
         for (String option : List.of("--model", "--workload")) {
             assertThat(CommandRun.of("check", path, option, misspelling).err())
-                    .contains("did you mean " + suggestion + "?")
+                    .endsWith("did you mean " + suggestion + "?\n")
                     .hasLineCount(1);
         }
         assertThat(CommandRun.of("test", "--workload", "regsiter").err()).contains("did you mean register?");

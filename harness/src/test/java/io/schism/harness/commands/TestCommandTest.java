@@ -28,6 +28,7 @@ class TestCommandTest {
             delimiter = '|',
             value = {
                 "--workload regster | register",
+                "--system etdc | did you mean etcd?",
                 "--system zookeeper | ratis, etcd",
                 "--env cloud | local, docker or ssh",
                 "--env ssh | --env ssh requires --hosts, such as --hosts a,b,c",
@@ -47,6 +48,7 @@ class TestCommandTest {
                 "--set read=maybe | linearizable",
                 "--set read | KEY=VALUE",
                 "--system etcd --set tls=on | --set tls=on is not allowed; it takes one of none, mutual",
+                "--plan pom.xml | pom.xml is not a fault plan: line 1 is not a JSON object",
                 "--plan nowhere.jsonl | nowhere.jsonl",
                 "--intensity wild | low, medium, high",
                 "--targets king | leader",

@@ -82,7 +82,7 @@ public final class FaultCatalog {
         FaultFamily family = family(fault);
         return family.variant(name)
                 .orElseThrow(() -> new IllegalArgumentException("variant (" + name + ") of fault " + fault
-                        + " is not known; use one of "
+                        + " is not known; its variants are "
                         + family.variants().stream().map(FaultVariant::name).collect(Collectors.joining(", "))));
     }
 

@@ -126,8 +126,8 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         }
         FaultVariant variant = catalog.variant(name.substring(0, colon), name.substring(colon + 1));
         if (target.isPresent() && variant.targets().isEmpty()) {
-            throw new IllegalArgumentException("fault (" + token + ") already has a target in its variant; remove @"
-                    + target.get().id());
+            throw new IllegalArgumentException("fault (" + token + ") does not accept @"
+                    + target.get().id() + "; use " + FaultLabel.of(name.substring(0, colon), variant.name()));
         }
         return new Item(name.substring(0, colon), Optional.of(variant.name()), target);
     }

@@ -101,7 +101,7 @@ public enum Target {
         return Arrays.stream(values())
                 .filter(target -> target.id().equals(Aliases.resolve(Aliases.Kind.TARGET, id)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("target (" + id + ") is not known; use one of "
+                .orElseThrow(() -> new IllegalArgumentException("target (" + id + ") is not known; the targets are "
                         + Arrays.stream(values()).map(Target::id).collect(Collectors.joining(", "))));
     }
 

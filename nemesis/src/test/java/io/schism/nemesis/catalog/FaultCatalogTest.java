@@ -43,14 +43,14 @@ class FaultCatalogTest {
             delimiter = ';',
             value = {
                 "kil; fault (kil) is not known; use none, all or any of partition, ",
-                "partition:leeder; variant (leeder) of fault partition is not known; use one of halves, random-halves,",
+                "partition:leeder; variant (leeder) of fault partition is not known; its variants are halves, random-halves,",
                 "kill,; faults (kill,) has an empty item; use none, all or a list such as partition,kill,pause",
                 "none,kill; faults (none,kill) mixes none with other faults; use none alone",
                 "kill,all; faults (kill,all) mixes all with other faults; all accepts only exclusions, such as all,-corrupt-file",
                 "none,-kill; faults (none,-kill) mixes none with other faults; use none alone",
                 "all,-kil; fault (kil) is not known; use none, all or any of partition, ",
-                "kill@primary; target (primary) is not known; use one of one, follower, leader",
-                "kill:one@leader; fault (kill:one@leader) already has a target in its variant; remove @leader",
+                "kill@primary; target (primary) is not known; the targets are one, follower, leader",
+                "kill:leader@one; fault (kill:leader@one) does not accept @one; use kill@leader",
             })
     void rejectsMalformedFaultList(String list, String message) {
         assertThatThrownBy(() -> catalog.parse(list))
@@ -236,7 +236,7 @@ class FaultCatalogTest {
         Plan refused = plan("partition", "one");
 
         assertThatThrownBy(() -> catalog.check(unknown, controls))
-                .hasMessageStartingWith("variant (twice) of fault kill is not known; use one of one,");
+                .hasMessageStartingWith("variant (twice) of fault kill is not known; its variants are one,");
         assertThatThrownBy(() -> catalog.check(refused, controls))
                 .hasMessage("fault partition@one is not supported here: this network has no drop; use --env docker");
         catalog.check(plan("kill", "one"), controls);

@@ -68,7 +68,7 @@ class TargetTest {
     void errorListsValidTargets() {
         assertThatThrownBy(() -> Target.parse("primary"))
                 .hasMessage(
-                        "target (primary) is not known; use one of one, follower, leader, minority, random, majority, all");
+                        "target (primary) is not known; the targets are one, follower, leader, minority, random, majority, all");
     }
 
     private static List<Node> nodes(int count) {

@@ -148,7 +148,8 @@ public final class CampaignReport {
             clauses.add("only accepted known bugs (" + bugs(kinds) + ") occurred in " + all);
         } else {
             clauses.add(Formats.count(unaccepted.size(), "kind") + " of failure in " + all + ", " + newKinds
-                    + " new tonight" + (bugs(unaccepted).isEmpty() ? "" : "; known bugs: " + bugs(unaccepted)));
+                    + " new in this campaign"
+                    + (bugs(unaccepted).isEmpty() ? "" : "; known bugs: " + bugs(unaccepted)));
         }
         if (!canaryDetected()) {
             clauses.add("the canary's stale reads were not detected, so this campaign may miss bugs"

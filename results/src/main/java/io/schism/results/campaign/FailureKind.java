@@ -108,7 +108,7 @@ record FailureKind(
                 + " on this target"
                 + (!isNew()
                         ? "; first seen in the campaign of " + before
-                        : bug().isEmpty() ? "; new tonight" : "; first seen tonight");
+                        : bug().isEmpty() ? "; new in this campaign" : "; first seen in this campaign");
     }
 
     String reason() {

@@ -42,7 +42,7 @@ class CampaignReportTest {
         CampaignReport report = report();
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs, 2 new tonight");
+        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs, 2 new in this campaign");
         assertThat(report.html())
                 .containsOnlyOnce("store on etcd, local: stale-read")
                 .contains("2 of 4 runs")
@@ -68,7 +68,7 @@ class CampaignReportTest {
         add(before, 1, "store", Verdict.INVALID, STALE, List.of("kill@one"));
         add("store", Verdict.INVALID, STALE, "kill@one");
 
-        assertThat(report().reason()).contains("0 new tonight");
+        assertThat(report().reason()).contains("0 new in this campaign");
         assertThat(report().html()).contains("first seen in the campaign of 2026-12-14");
     }
 
@@ -161,12 +161,13 @@ class CampaignReportTest {
         Files.writeString(picture, "<svg xmlns=\"http://www.w3.org/2000/svg\"/>");
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs, 0 new tonight; known bugs: stale-reads");
+        assertThat(report().reason())
+                .isEqualTo("1 kind of failure in 2 runs, 0 new in this campaign; known bugs: stale-reads");
         assertThat(report().toShrink()).isEmpty();
         assertThat(report().html())
                 .contains("This is the known bug stale-reads: the symptoms match. To avoid it, disable the option.")
                 .contains("<p class=\"cause\">n3 was partitioned.</p>", "<img src=\"data:image/svg+xml;base64,")
-                .doesNotContain("new tonight.");
+                .doesNotContain("new in this campaign.");
 
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
         assertThat(accepting.verdict()).isEqualTo(Verdict.VALID);
@@ -185,7 +186,7 @@ class CampaignReportTest {
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
 
         assertThat(accepting.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs, 1 new tonight");
+        assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs, 1 new in this campaign");
         assertThat(CampaignExports.junit(accepting)).contains("failures=\"1\"");
     }
 

@@ -87,7 +87,7 @@ public final class ProgressLine implements AutoCloseable {
         String faults = String.join(", ", run.faults());
         Optional<Progress> operations = run.operations();
         if (phase != Phase.RUNNING || operations.isEmpty()) {
-            return phase + " " + seconds + " s" + (faults.isEmpty() ? "" : "  " + faults);
+            return phase + " (" + seconds + " s elapsed)" + (faults.isEmpty() ? "" : "  " + faults);
         }
         Progress now = operations.get();
         double rate = now.rateSince(last);

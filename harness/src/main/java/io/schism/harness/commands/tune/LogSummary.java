@@ -48,7 +48,7 @@ record LogSummary(ClusterLogs logs) {
             throw new UsageException("--from-logs (" + path + "): no pause found in "
                     + Formats.count(logs.files(), "file") + "; set --pause instead. " + SHORT_PAUSES);
         }
-        out.println("longest logged pauses: "
+        out.println((logs.pauses().size() == 1 ? "longest logged pause: " : "longest logged pauses: ")
                 + (logs.pauses().isEmpty()
                         ? "none"
                         : abbreviated(

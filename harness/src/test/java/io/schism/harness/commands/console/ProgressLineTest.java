@@ -24,7 +24,7 @@ class ProgressLineTest {
         }
 
         assertThat(screen()).isEqualTo("first\nsecond\n");
-        assertThat(written.toString()).contains("starting 0 s");
+        assertThat(written.toString()).contains("starting (0 s elapsed)");
     }
 
     @Test

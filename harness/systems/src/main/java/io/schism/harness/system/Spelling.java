@@ -6,17 +6,20 @@ import java.util.Optional;
 
 /** Suggests corrections for misspelled names. */
 public final class Spelling {
+    private static final int MAX_NAMES_AFTER_MATCH = 10;
+
     private Spelling() {}
 
     /**
      * Returns a suffix for an "unknown name" error: the closest match, if there is a plausible one, and all valid
-     * names.
+     * names. A long list of names is omitted after a match.
      */
     public static String hint(String input, Collection<String> names) {
         String all = String.join(", ", names);
         return nearest(input, names)
                 .filter(name -> editDistance(input, name) <= 1 + input.length() / 3)
-                .map(name -> "; did you mean " + name + "? Choose one of " + all)
+                .map(name -> "; did you mean " + name + "?"
+                        + (names.size() > MAX_NAMES_AFTER_MATCH ? "" : " Choose one of " + all))
                 .orElse("; choose one of " + all);
     }
 

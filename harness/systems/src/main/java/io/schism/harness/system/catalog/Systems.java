@@ -1,5 +1,6 @@
 package io.schism.harness.system.catalog;
 
+import io.schism.harness.system.Spelling;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.etcd.EtcdType;
 import io.schism.harness.system.maelstrom.MaelstromType;
@@ -78,6 +79,6 @@ public final class Systems {
                 .filter(type -> type.name().equals(Aliases.resolve(Aliases.Kind.SYSTEM, name)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "--system " + name + " is not known; choose one of " + String.join(", ", names())));
+                        "--system " + name + " is not known" + Spelling.hint(name, names())));
     }
 }
