@@ -59,8 +59,7 @@ class RevisionedKeyValueTest {
                 default -> assertThat(store.get(key).map(Versioned::value)).isEqualTo(value(model, key));
             }
         }
-        assertThat(memory.requests)
-                .contains("get k1", "get k1 to k1\0", "txn then [get k1]", "delete k1", "put k1 = v1");
+        assertThat(memory.requests).contains("get k1", "get [k1, k1\0)", "txn {get k1}", "delete k1", "put k1=v1");
     }
 
     private static Optional<String> value(TreeMap<String, String> model, String key) {

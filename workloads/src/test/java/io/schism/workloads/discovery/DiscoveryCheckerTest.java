@@ -27,7 +27,7 @@ class DiscoveryCheckerTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.parts().get(0).evidence()).hasSize(2).allSatisfy(evidence -> {
-            assertThat(evidence.message()).startsWith("process 7 did not find key ");
+            assertThat(evidence.message()).startsWith("Lease expired early: read by process 7 did not find key ");
             assertThat(evidence.operations()).extracting(Operation::process).isSubsetOf(3, 4, 7);
         });
     }
