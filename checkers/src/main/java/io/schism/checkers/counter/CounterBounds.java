@@ -188,7 +188,7 @@ public final class CounterBounds implements Checker {
         }
 
         ReadStart readCompleted(int process) {
-            return Objects.requireNonNull(pendingReads.remove(process), "a read ends that did not begin");
+            return Objects.requireNonNull(pendingReads.remove(process), "a read completed without an invocation");
         }
 
         void recordRead(long value, int index, ReadStart start) {

@@ -180,7 +180,7 @@ record RestoreSnapshot(Duration age, long revisionBump, Controls controls, Snaps
 
     private void waitForWrites() {
         if (!Polling.sleep(age)) {
-            throw new FaultException("interrupted before the snapshot was restored nothing was changed");
+            throw new FaultException("interrupted before the snapshot was restored; nothing was changed");
         }
     }
 

@@ -135,12 +135,12 @@ public final class Generators {
             List<Task> tasks, int nodes, int maxOperations, int maxAttempts, Duration retryDelay) {
         if (nodes <= 0 || maxAttempts <= 0) {
             throw new IllegalArgumentException(
-                    "nodes (" + nodes + ") and tries (" + maxAttempts + ") must be positive");
+                    "nodes (" + nodes + ") and maxAttempts (" + maxAttempts + ") must be positive");
         }
         if (tasks.isEmpty()) {
             return nothing();
         }
-        long nanos = positive("pause", retryDelay);
+        long nanos = positive("retryDelay", retryDelay);
         return new ThreadGroups.Split(threads -> {
             int reachableNodes = Math.min(nodes, threads);
             int copies = Math.max(1, Math.min(reachableNodes, maxOperations / tasks.size()));

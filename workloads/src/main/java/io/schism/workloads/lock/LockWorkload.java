@@ -112,7 +112,7 @@ public final class LockWorkload implements SessionWorkload {
                                 + "The resource rejects a token once it has seen a higher one. This must hold under every fault",
                         "tokens that are issued twice or decrease, and writes that are accepted with a stale token",
                         "two clients that both believe they hold the lock, which is allowed",
-                        "the store's own lock API, range reads, historical reads, leases, watches");
+                        "the store's own lock API, range reads, historical reads, watches");
             case FENCED_BY_CLOCK ->
                 Description.ofLesson(
                         "use a resource that rejects old timestamps, while their clocks are skewed",

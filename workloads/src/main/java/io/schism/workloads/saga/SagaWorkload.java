@@ -48,7 +48,7 @@ public final class SagaWorkload implements SessionWorkload {
                         + " compensate an order that another client left unfinished. The final phase settles all orders and then reads them",
                 "steps that are lost, partially applied, or applied after the order was compensated",
                 "isolation anomalies, because a saga exposes its intermediate steps by design",
-                "deletes, range reads, historical reads, leases, watches");
+                "range reads, historical reads, leases, watches");
     }
 
     @Override
