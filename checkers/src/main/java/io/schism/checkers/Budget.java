@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param time the wall-clock time limit, measured from the call to {@link Checker#check}
  * @param bytes the heap limit in bytes, which the checker compares with its own estimate
  * @param threads the maximum number of threads, including the calling thread
- * @param evidence how many violations of each kind to keep as evidence, for checkers that count the rest
+ * @param evidence how many violations of each anomaly to keep as evidence; further violations are only counted
  */
 public record Budget(Duration time, long bytes, int threads, int evidence) {
     /** The default number of violations of each kind that are kept as evidence. */

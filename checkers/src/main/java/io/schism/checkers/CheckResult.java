@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason a one-sentence summary: the violation, what was verified, or why the verdict is unknown
  * @param details checker-specific metrics in a stable order, as JSON values (null, Boolean, Number, String, List, Map)
  * @param evidence one entry per reported violation; empty unless the verdict is {@link Verdict#INVALID}
- * @param parts the results that this result is composed of
+ * @param parts the results that {@link #compose} combined into this one; empty for a single check
  */
 public record CheckResult(
         String checker,
@@ -25,7 +25,7 @@ public record CheckResult(
         Map<String, @Nullable Object> details,
         List<Evidence> evidence,
         List<CheckResult> parts) {
-    /** The key in {@link #details} of the time at which the history's first violation completed, in nanoseconds. */
+    /** The key in {@link #details} whose value is the time of the history's first violation, in nanoseconds. */
     public static final String FIRST_VIOLATION_NANOS = "firstViolationNanos";
 
     public CheckResult {
@@ -74,8 +74,8 @@ public record CheckResult(
 
     /**
      * Combines several results into one with the worst verdict and the reason of the first part that has that verdict.
-     * A violation starts with the name of its anomaly and is used unchanged; any other reason is prefixed with the name
-     * of its checker.
+     * The reason of an invalid part already names the anomaly and is used unchanged; any other reason is prefixed with
+     * the name of its checker.
      *
      * @throws IllegalArgumentException if {@code parts} is empty, because an empty check must not be valid
      */

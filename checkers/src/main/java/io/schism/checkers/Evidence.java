@@ -38,9 +38,9 @@ public record Evidence(
     }
 
     /**
-     * Returns the time at which the violation completed, in nanoseconds on the history's clock. This is the time of the
-     * operation whose index is in the {@code failing} detail, or otherwise of the last client operation. Empty if the
-     * operations have no timestamps.
+     * Returns the time at which the violation became observable, in nanoseconds on the history's clock. This is the
+     * time of the operation whose index is stored under {@code failing} in {@link #details}, or otherwise of the last
+     * client operation in this evidence. Empty if the operations have no timestamps.
      */
     public OptionalLong completedAt() {
         Object failing = details.get("failing");

@@ -87,8 +87,8 @@ public final class ViolationCollector {
     }
 
     /**
-     * Records an operation that makes every conclusion unsound, so that the verdict is unknown even if there are
-     * violations. Only the first such operation is reported.
+     * Records an operation that breaks an assumption of the checker, such as unique values. The verdict is then unknown
+     * even if violations were found, because they may be false. Only the first such operation is reported.
      */
     public void undecidable(Operation operation, String problem) {
         if (undecidable == null) {
@@ -115,8 +115,9 @@ public final class ViolationCollector {
     }
 
     /**
-     * Records the operation at the given index if it invokes a function that the checker does not support and did not
-     * fail. Its effect is unknown, so any violation is then reported as unknown instead of invalid.
+     * Records the operation at the given history index if it invokes a function that the checker does not support,
+     * unless the call failed. Such a call may have had any effect, so a violation then makes the verdict unknown
+     * instead of invalid.
      *
      * @param supportedFunctions the functions ({@code f}) that the checker supports
      */

@@ -44,7 +44,7 @@ class CheckerLimitsTest {
     private static final Path PAGE = Path.of("../docs/concepts/checkers.md");
     private static final Map<String, Checker> CHECKERS = checkers();
 
-    /** A table row: the checker, the history and the expected verdict. */
+    /** A row of a table in {@code checkers.md}: the checker, the history and the expected verdict. */
     record Row(String checker, String history, String verdict) {}
 
     static Stream<Row> rows() throws IOException {
@@ -70,8 +70,9 @@ class CheckerLimitsTest {
     }
 
     /**
-     * Expands the page's shorthand. {@code 0 read -> 5} becomes an invocation and an {@code ok} completion; {@code ->
-     * ?} completes with {@code info}, and {@code -> no} with {@code fail}.
+     * Expands the history shorthand of {@code checkers.md} into the notation of {@link Lines}. {@code 0 read -> 5}
+     * becomes an invocation and an {@code ok} completion. The response {@code ?} completes with {@code info}, and
+     * {@code no} with {@code fail}.
      */
     static String lines(String history) {
         StringBuilder lines = new StringBuilder();

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies that a checker's messages are true. Each message pattern is paired with a simple, independent predicate on
- * the whole history. A message that matches no pattern fails the test, so every new message needs a pattern and a
- * predicate.
+ * Verifies that a checker's messages are true. Each message pattern is paired with a predicate that verifies the
+ * message against the whole history, independently of the checker. A message that matches no pattern fails the test, so
+ * every new message needs a pattern and a predicate.
  */
 public final class MessageVerifier {
     /** Decides whether a message is true. */

@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  * Measures unavailability, overall and around each fault. The verdict is {@code valid} unless nothing succeeded or no
  * times were recorded; whether the system made enough progress is checked by {@code Liveness}.
  *
- * <p>Reads and writes are measured separately, under the keys {@code read} and {@code write}; see
- * {@link Unavailability}. A number outside these keys is the worse of the two. Bookkeeping such as watch polls is
- * ignored. Times are in milliseconds.
+ * <p>Reads and writes are measured separately (see {@link Unavailability}) and reported in the result's details under
+ * {@code read} and {@code write}. The top-level metrics take the worse of the read and the write value. Operations that
+ * neither read nor write data, such as watch polls, are ignored. Times are in milliseconds.
  *
  * <ul>
  *   <li>{@code longestGapMs} is the longest unavailability of the run.
  *   <li>{@code longestGapWithMajorityMs} excludes the time in which faults leave no connected majority.
  *   <li>{@code longestGapWithoutFaultMs} excludes the time in which any fault is active.
- *   <li>A fault's {@code downtimeMs} is the longest unavailability that overlaps it, through recovery; its
- *       {@code recoveryMs} runs from healing to the next response. {@code before} and {@code after} describe the
- *       nearest fault-free intervals.
+ *   <li>A fault's {@code downtimeMs} is the full length of the longest unavailability that overlaps the fault,
+ *       including any part after healing. Its {@code recoveryMs} runs from healing to the next response. {@code before}
+ *       and {@code after} describe the nearest fault-free intervals.
  *   <li>{@code errorsWithoutFault} is the fraction of operations that no node served, among those that overlap neither
  *       a fault nor the two seconds after it. It is null for fewer than 100 operations.
  * </ul>
@@ -191,7 +191,10 @@ public final class Availability implements Checker {
                 : kinds.stream().map(kind -> reason(kind, faults, faultFree)).collect(Collectors.joining("; "));
     }
 
-    /** Names every fault that overlaps the longest unavailability, since it is not known which of them caused it. */
+    /**
+     * Summarizes the longest unavailability of reads or of writes. Names every fault that overlaps it, because any of
+     * them may be the cause.
+     */
     private static String reason(Unavailability kind, List<FaultPeriod> faults, List<Interval> faultFree) {
         long worst = faults.stream().mapToLong(kind::around).max().orElse(0);
         String names = faults.stream()

@@ -14,7 +14,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times at which operations succeeded and completed, collected in one pass. Ignores bookkeeping.
+ * The times at which client operations succeeded and completed, collected in one pass. Ignores operations that neither
+ * read nor write data, such as watch polls.
  *
  * @param run the interval from the first to the last client operation
  * @param idle the intervals with no request in flight, such as before the final reads; they do not count as downtime
@@ -31,12 +32,12 @@ record CompletionTimes(
         Map<String, EventTimes> byNode,
         Map<String, EventTimes> byF) {
     /**
-     * The shortest pause that counts as idle, in nanoseconds. Shorter pauses come from rate limiting; excluding them
-     * would make a system that fails fast appear always available.
+     * The shortest time without a request in flight that counts as idle, in nanoseconds. Shorter pauses come from rate
+     * limiting; treating them as idle would make a system that rejects requests quickly appear always available.
      */
     static final long MIN_IDLE_NANOS = 1_000_000_000;
 
-    /** Collects the times from a history. The function maps a process to its node, or to null if unknown. */
+    /** Collects the times from a history. {@code nodes} maps a process to its node, or to null if that is unknown. */
     static CompletionTimes read(History history, IntFunction<@Nullable String> nodes) {
         EventTimes ok = new EventTimes();
         EventTimes completed = new EventTimes();
@@ -76,7 +77,9 @@ record CompletionTimes(
                 new Interval(Math.max(0, first), Math.max(0, last)), idle, ok, completed, byNode, byF);
     }
 
-    /** Returns the invocation that belongs to the event at this index. */
+    /**
+     * Returns the event at this history index if it is an invocation, and otherwise the invocation that it completes.
+     */
     static Operation invocation(History history, int index) {
         Operation event = history.get(index);
         int pair = history.pairOf(index);
@@ -157,7 +160,8 @@ record CompletionTimes(
         }
 
         /**
-         * Returns the full length of the longest gap between events that overlaps the interval, excluding idle time.
+         * Among the gaps between events that overlap the interval, returns the length of the longest, including any
+         * part outside the interval but excluding idle time.
          */
         long longestGapOverlapping(Interval interval, Interval run, List<Interval> idle) {
             if (interval.from() > run.to() || interval.to() < run.from()) {

@@ -15,7 +15,7 @@ import java.util.List;
 record Outage(FaultPeriod fault, long downtime, long recovery) {
     static final long NEVER = -1;
 
-    /** Returns the worse of reads and writes. */
+    /** Measures the outage separately for reads and for writes, and returns the longer downtime and recovery. */
     static Outage of(FaultPeriod fault, List<Unavailability> kinds) {
         long downtime =
                 kinds.stream().mapToLong(kind -> kind.around(fault)).max().orElse(0);

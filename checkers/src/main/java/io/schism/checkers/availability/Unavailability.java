@@ -11,18 +11,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The periods in which no node served one kind of operation, each from one response to the next. Times are in
- * nanoseconds.
+ * The periods in which no node served reads, or no node served writes. Each period lasts from one response to the next.
+ * Times are in nanoseconds.
  *
- * <p>A failed precondition is a response. A serializable read is ignored, because it needs no quorum.
+ * <p>A failed precondition counts as a response. A serializable read is ignored, because it needs no quorum.
  *
  * @param responses when operations of this kind were served
  * @param run the interval from the first to the last event of a read or write
- * @param idle the excluded pauses of at least one second, in which either no read or write was pending, or none of
- *     this kind was pending while the cluster served the other kind
+ * @param idle the pauses of at least one second that do not count as unavailability: either no read or write was
+ *     pending, or no operation of this kind was pending while the cluster served the other kind
  */
 record Unavailability(OperationKind kind, EventTimes responses, Interval run, List<Interval> idle) {
-    /** Measures one kind of operation; empty if the history has no such operation. */
+    /**
+     * Measures the unavailability of reads or of writes. Returns empty if the history has no operation of that kind.
+     */
     static Optional<Unavailability> of(OperationKind kind, History history, CompletionTimes completionTimes) {
         EventTimes responses = new EventTimes();
         List<Interval> idle = new ArrayList<>(completionTimes.idle());

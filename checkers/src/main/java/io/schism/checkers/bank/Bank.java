@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * returns a map from accounts to integer balances, or a list of the balances of accounts 0, 1, ….
  *
  * <p>Anomalies: {@code wrong-total}, {@code negative-balance}, {@code unexpected-account}, {@code missing-account},
- * {@code nil-balance} and {@code wrong-balance}. The last means that no read invoked after the last transfer returned
- * the balances that the transfers imply; earlier reads may be stale.
+ * {@code nil-balance} and {@code wrong-balance}. A {@code wrong-balance} means that none of the reads invoked after the
+ * last transfer returned the balances that the transfers imply; earlier reads may be stale.
  *
  * <p>If the initial balances are unknown, the first read is the baseline. Reads that disagree are then a violation, but
  * an error common to all reads is not detected. Runs in linear time and ignores the budget.
@@ -90,7 +90,10 @@ public final class Bank implements Checker {
                         + (initial.isPresent() ? "the initial total" : "the total of the first read"));
     }
 
-    /** The expected accounts and total. {@code from} is the read that they come from, or empty for initial balances. */
+    /**
+     * The expected balances and total. {@code from} holds the invocation and completion of the read that returned them,
+     * and is empty if they are the configured initial balances.
+     */
     private record Baseline(Map<String, Long> balances, long total, List<Operation> from) {
         static Baseline of(Map<String, Long> balances) {
             return new Baseline(balances, sum(balances), List.of());
@@ -257,7 +260,7 @@ public final class Bank implements Checker {
             compare(read, balances, total, baseline);
         }
 
-        /** Returns the integer balances of a read, and reports the others. */
+        /** Returns the integer balances of a read, and reports each balance that is null or not an integer. */
         private Map<String, Long> balances(List<Operation> read, Map<?, ?> map) {
             Map<String, Long> balances = new LinkedHashMap<>();
             map.forEach((account, balance) -> {
@@ -310,8 +313,8 @@ public final class Bank implements Checker {
         }
 
         /**
-         * Reports the first wrong total with its preceding transfers. Later ones usually repeat it and are only
-         * counted.
+         * Reports the first read with a wrong total, together with the transfers that preceded it. Later wrong totals
+         * usually have the same cause and are only counted.
          */
         private void wrongTotal(List<Operation> read, Map<String, Long> balances, long total, Baseline expected) {
             if (findings.count("wrong-total") > 0) {

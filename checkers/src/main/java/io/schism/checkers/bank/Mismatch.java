@@ -28,9 +28,9 @@ final class Mismatch {
      *
      * @param correctRead the invocation and completion of the last correct read; empty to start at the beginning of the
      *     history
-     * @param before the balances of that read, or the initial balances
+     * @param before the balances that {@code correctRead} returned, or the initial balances
      * @param wrongRead the invocation and completion of the first read with a wrong total
-     * @param after the balances of that read
+     * @param after the balances that {@code wrongRead} returned
      */
     Mismatch(
             History history,
@@ -98,7 +98,7 @@ final class Mismatch {
         }
     }
 
-    /** Returns the operations of both reads and of the transfers. */
+    /** Returns the operations of the last correct read, the first wrong read, and the transfers between them. */
     List<Operation> operations() {
         return Stream.concat(
                         Stream.concat(correctRead.stream(), wrongRead.stream()),
@@ -133,8 +133,8 @@ final class Mismatch {
     }
 
     /**
-     * Returns a hint at a lost update, if a transfer of exactly the missing or surplus amount was concurrent with
-     * another transfer on the same account. Otherwise returns an empty string.
+     * Returns a message suffix that suggests a lost update, if a transfer of exactly the missing or surplus amount was
+     * concurrent with another transfer on the same account. Otherwise returns an empty string.
      */
     String lostUpdateHint(long missing) {
         for (Transfer lost : transfers) {

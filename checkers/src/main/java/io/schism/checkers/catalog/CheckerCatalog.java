@@ -44,7 +44,7 @@ import java.util.function.Function;
  * Each checker ignores the options that do not apply to it.
  */
 public final class CheckerCatalog {
-    /** The grace period for which a key may outlive its lease. */
+    /** How long a key may outlive its lease before the lease checker reports a violation. */
     private static final Duration LEASE_GRACE_PERIOD = Duration.ofSeconds(2);
 
     private static final SortedMap<String, Entry> CHECKERS = checkers();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param sequentialKeys whether to infer version orders by assuming that each key is sequentially consistent
  * @param wfrKeys whether to infer version orders by assuming that writes follow reads within a transaction
  * @param negativeBalances whether accounts may be overdrawn
- * @param ownRun whether Schism recorded the history, which implies an initially empty store and the built-in workload's
- *     clients
+ * @param ownRun whether Schism recorded the history, in which case the store started empty and the clients were those
+ *     of a built-in workload
  */
 public record CheckerOptions(
         @Nullable Object initial,
@@ -122,7 +122,7 @@ public record CheckerOptions(
     }
 
     /**
-     * Converts these options for an isolation checker.
+     * Converts these options to those of the transactional checkers, list-append and rw-register.
      *
      * @throws IllegalArgumentException if a consistency model or anomaly is unknown
      */

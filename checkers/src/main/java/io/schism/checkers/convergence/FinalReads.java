@@ -34,7 +34,8 @@ record FinalReads(Map<Integer, Integer> succeeded, Map<Integer, Integer> unsucce
     }
 
     /**
-     * Explains why the final state is unknown. Requires that no final read succeeded, or that some process has none.
+     * Explains why the final state is unknown. Call only if no final read succeeded at all, or if all final reads of
+     * some process failed or timed out.
      */
     String unknownReason(History history, String subject) {
         return succeeded.isEmpty()

@@ -142,7 +142,10 @@ public final class CounterBounds implements Checker {
         return true;
     }
 
-    /** A bound and the history index of the read that implies it, or {@link History#NONE} if the adds alone do. */
+    /**
+     * A bound on the counter. {@code read} is the history index of the earlier read that implies it, or
+     * {@link History#NONE} if it follows from the adds alone.
+     */
     private record Bound(long value, int read) {
         Bound plus(long more) {
             return new Bound(value + more, read);
@@ -162,7 +165,8 @@ public final class CounterBounds implements Checker {
 
         private long acknowledgedDecrements;
         /**
-         * The highest value of any earlier read, excluding the decrements acknowledged before that read was invoked.
+         * The highest lower bound that an earlier read implies: the value it returned, with the decrements acknowledged
+         * before its invocation undone. {@code ceiling} is the corresponding upper bound.
          */
         private @Nullable Bound floor;
 
@@ -172,7 +176,7 @@ public final class CounterBounds implements Checker {
             this.initial = initial;
         }
 
-        /** The bounds at a read's invocation. The adds invoked before its completion widen them. */
+        /** The bounds when a read was invoked. Adds that are invoked before the read completes widen these bounds. */
         record ReadStart(Bound lower, Bound upper, long acknowledgedIncrements, long acknowledgedDecrements) {}
 
         void readInvoked(int process) {

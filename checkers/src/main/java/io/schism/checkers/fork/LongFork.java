@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Operations are transactions with any name, given as lists of {@code [f, key, value]}. A write is {@code [["w",
  * key, value]]}, and each key is written at most once. A read is {@code [["r", key, value-or-null], …]} with distinct
- * keys; only {@code ok} reads are checked. If a key was read with exactly one unwritten value and never as null, that
- * value counts as its initial value.
+ * keys; only {@code ok} reads are checked. If the reads of a key returned exactly one value that was never written, and
+ * never returned null, that value counts as the key's initial value.
  *
  * <p>Anomalies: {@code long-fork}, when each of two reads observed a write that the other missed, and
  * {@code unexpected-value}, when a read returned a value whose write failed or had not been invoked. Takes time
@@ -69,7 +69,7 @@ public final class LongFork implements Checker {
             reads++;
             sawWrite |= snapshot.values().values().stream().anyMatch(Objects::nonNull);
             groups.add(snapshot.values().keySet());
-            if (anyWrite) { // A history recorded without its writes has no unexpected values.
+            if (anyWrite) { // If the writes were not recorded, every value would look unexpected.
                 findUnexpectedValues(snapshot, attemptedWrites, findings);
             }
             findLongFork(snapshot, seen, findings);
@@ -86,7 +86,10 @@ public final class LongFork implements Checker {
                 "no long fork in " + Formats.count(reads, "read"));
     }
 
-    /** Returns the non-null initial values by key: the only unwritten value of a key that was never read as null. */
+    /**
+     * Infers the non-null initial values, by key. A key has one if its reads returned exactly one value that was never
+     * written, and never returned null.
+     */
     private static Map<String, Object> initialValues(History history) {
         Map<String, Set<@Nullable Object>> written = new HashMap<>();
         Map<String, Set<@Nullable Object>> read = new HashMap<>();

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prunes the search for registers whose value grows by appends until a write replaces it. Without pruning, every order
- * of the appends between two reads is a separate configuration.
+ * Prunes the linearizability search for registers whose value grows by appends until a write replaces it. Without
+ * pruning, the search would track every order of the appends between two reads separately.
  *
  * <ol>
  *   <li>Each upcoming read must remain possible: either the current value is a prefix of the value it returns, or a
@@ -30,7 +30,7 @@ final class AppendLookahead {
         }
     };
 
-    /** The number of upcoming reads to examine. The first one is almost always decisive. */
+    /** The number of upcoming reads to examine. The first read almost always decides whether to prune. */
     private static final int READS_AHEAD = 4;
 
     private final Calls calls;

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * (Abdulla et al., PLDI 2025, on multisets).
  *
  * <p><b>Indeterminate calls.</b> An indeterminate enqueue whose element was never dequeued is dropped
- * ({@link UnobservedCalls}). An indeterminate dequeue only removes elements, and extra elements can invalidate only an
- * empty dequeue. It is therefore ignored if there are no empty dequeues; otherwise the general search decides.
+ * ({@link UnobservedCalls}). An indeterminate dequeue only removes elements, and leftover elements can make only an
+ * empty dequeue illegal. Indeterminate dequeues are therefore ignored if there are no empty dequeues; otherwise the
+ * general {@link Search} decides.
  */
 final class BagMonitor {
     private BagMonitor() {}

@@ -206,9 +206,11 @@ final class Calls {
     }
 
     /**
-     * Returns the history index of the last {@code ok} among the calls invoked at the given indexes and, transitively,
-     * all calls that offer what they need. A violation among those calls is complete at that index. Returns
-     * {@link #NEVER} if {@code indexes} is null or a call's dependencies are unknown.
+     * Returns the history index by which a violation among the given calls has fully occurred: the last {@code ok} of
+     * those calls and, transitively, of all calls that wrote a value they observed (see {@link Action#needs}). Returns
+     * {@link #NEVER} if {@code indexes} is null or it is unknown what one of the calls observed.
+     *
+     * @param indexes the history indexes of the calls' invocations
      */
     int lastDependencyCompletion(@Nullable List<Integer> indexes) {
         if (indexes == null) {
@@ -281,7 +283,7 @@ final class Calls {
         return new Calls(occurring, action, invoked, returned);
     }
 
-    /** Returns a copy in which the given calls have different actions. */
+    /** Returns a copy in which some actions are replaced. {@code replacements} maps a call to its new action. */
     Calls with(Map<Integer, Action> replacements) {
         Map<Action, Integer> actionIds = new HashMap<>();
         List<Action> distinct = new ArrayList<>();

@@ -5,7 +5,7 @@ import io.schism.checkers.model.Action.Effect;
 import java.util.Arrays;
 
 /**
- * The bit layout of a configuration in an array of longs. Immutable.
+ * The bit layout of one configuration of the linearizability {@link Search} in an array of longs. Immutable.
  *
  * <p>A configuration consists of a model state and, for each pending call, whether it has taken effect:
  *
@@ -18,7 +18,7 @@ import java.util.Arrays;
  *   <li>one counter for each distinct action of the indeterminate calls: how many of them have taken effect.
  * </ul>
  *
- * <p>A call's bit slot is reused by another call of the same kind after it returns.
+ * <p>After a call returns, its bit slot is reused by another call with the same kind of effect.
  */
 final class ConfigurationLayout {
     private static final int READS = 0;
@@ -39,7 +39,10 @@ final class ConfigurationLayout {
     /** The size of a configuration, in words. */
     final int words;
 
-    /** One mask per counter word, with each counter's guard bit: an extra top bit that its value never reaches. */
+    /**
+     * For each word of counters, a mask of the guard bits. A guard bit is an extra top bit that a counter never
+     * reaches, which lets one subtraction compare all counters in the word.
+     */
     final long[] guards;
 
     /** The word that holds each action's counter, or -1 if no indeterminate call has that action. */
@@ -125,9 +128,10 @@ final class ConfigurationLayout {
     }
 
     /**
-     * Returns whether every continuation of the second configuration is also possible from the first. This holds if
-     * both have the same state and CHANGES bits, and the first has done all reads of the second, has each overwrite
-     * either free or as in the second, and has used no more indeterminate calls of any action.
+     * Returns whether configuration A (in {@code one} at offset {@code a}) allows every continuation of configuration B
+     * (in {@code other} at offset {@code b}). This holds if A and B have the same state and CHANGES bits, A has applied
+     * every read that B has, each overwrite in A is either free or as in B, and A has applied no more indeterminate
+     * calls of any action than B.
      */
     boolean covers(long[] one, int a, long[] other, int b) {
         for (int i = 0; i < reads; i++) {

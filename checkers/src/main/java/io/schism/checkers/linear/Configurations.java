@@ -51,7 +51,9 @@ final class Configurations {
         return (flags[entry] & COVERED) == 0;
     }
 
-    /** Returns the {@code unobserved} flag that was passed to {@link #add}; see rule 5 in {@link Search}. */
+    /**
+     * Returns the {@code unobserved} flag that was passed to {@link #add}; see "Unobserved steps" in {@link Search}.
+     */
     boolean isUnobserved(int entry) {
         return (flags[entry] & UNOBSERVED) != 0;
     }
@@ -74,7 +76,7 @@ final class Configurations {
         }
     }
 
-    /** Adds the configuration unless an existing one covers it, and removes the configurations that it covers. */
+    /** Adds the configuration unless an existing one covers it, and removes those that the new configuration covers. */
     void add(long[] configuration, boolean unobserved) {
         int bucket = bucket(configuration, 0);
         int previous = NONE;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the {@link Evidence} for the calls that {@link Shrinker} selected. The operations are shown as recorded, and
- * the message is true of the whole history, not only of the selection.
+ * the message is true of the whole history, not only of the selected calls.
  *
  * <p>The evidence has these details:
  *
@@ -100,7 +100,7 @@ final class EvidenceBuilder {
         return new ViolationReason.CallFormatter(history, model, key);
     }
 
-    /** Returns why the target is illegal, as a clause that follows "but". */
+    /** Returns why the failing call {@code target} is illegal, as a clause that follows "but" in the message. */
     private String reasonClause(
             int target, ViolationReason reason, Shrinker.Counterexample counterexample, List<@Nullable Object> states) {
         Action action = counterexample.calls().actionOf(target);
@@ -135,7 +135,10 @@ final class EvidenceBuilder {
                 + more + caveat;
     }
 
-    /** Names the calls that completed while the target was pending, because its effect makes one of them illegal. */
+    /**
+     * Names the calls that completed while the failing call {@code target} was pending. Wherever the failing call takes
+     * effect, it makes one of them illegal.
+     */
     private String conflictingCalls(Calls calls, int target) {
         ViolationReason.CallFormatter formatter = formatter();
         List<String> conflictingCalls = IntStream.range(0, calls.size())

@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Abdulla et al., PLDI 2025, and Lee and Mathur, OOPSLA 2025, also find these violations by sorting.
  *
  * <p><b>Indeterminate calls.</b> An indeterminate enqueue whose element was never dequeued is dropped
- * ({@link UnobservedCalls}); any other took effect and is treated as never returning. An indeterminate dequeue may have
- * removed any one element. If no {@code ok} call dequeued <i>a</i>, but some <i>b</i> enqueued after <i>a</i> was
- * dequeued, then an indeterminate dequeue must have removed <i>a</i>. That call must be invoked before the
- * <em>deadline</em> of <i>a</i>: the earliest completion of a dequeue of such a <i>b</i>. Because it never returns, it
- * cannot violate another rule. Such an assignment exists if and only if the k-th invocation precedes the k-th deadline
- * for every k. If the history also has empty dequeues, more removals may be necessary, so the general search decides.
+ * ({@link UnobservedCalls}); any other indeterminate enqueue took effect and is treated as never returning. An
+ * indeterminate dequeue may have removed any one element. If no {@code ok} call dequeued <i>a</i>, but some <i>b</i>
+ * enqueued after <i>a</i> was dequeued, then an indeterminate dequeue must have removed <i>a</i>. That dequeue must be
+ * invoked before the <em>deadline</em> of <i>a</i>: the earliest completion of a dequeue of such a <i>b</i>. Because
+ * the dequeue never returns, it cannot violate another rule. Every such element can be assigned its own indeterminate
+ * dequeue if and only if the k-th of those dequeues is invoked before the k-th deadline, for every k. If the history
+ * also has empty dequeues, more removals may be necessary, so the general {@link Search} decides.
  */
 final class FifoMonitor {
     private final Calls calls;
@@ -129,7 +130,10 @@ final class FifoMonitor {
         return findSkippedElements(byInvocation);
     }
 
-    /** Returns the calls of elements that were overtaken and that no indeterminate dequeue can account for, or null. */
+    /**
+     * Looks for elements that were never dequeued although later elements were, and that the indeterminate dequeues
+     * cannot account for. Returns the calls involved, or null if there are no such elements.
+     */
     private int @Nullable [] findSkippedElements(int[] byInvocation) {
         // Scan backwards. The deadline of a is the earliest dequeue of any element enqueued after a.
         int[] byReturn = elements.sorted(elements::enqueueReturned);

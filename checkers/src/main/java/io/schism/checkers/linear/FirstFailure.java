@@ -23,8 +23,8 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
                 .filter(index -> index < before)
                 .sorted()
                 .toArray();
-        // The search knows the responses of pending calls, so it can fail slightly before the shortest invalid prefix
-        // ends, but never after.
+        // The search uses the eventual responses of calls that are still pending, so it can fail slightly before the
+        // end of the shortest invalid prefix, but never after it.
         int low = insertionPoint(returns, result.failing());
         int high = returns.length;
         int estimate =

@@ -238,8 +238,10 @@ final class HistoryCheck {
     }
 
     /**
-     * Records the time of the earliest violation on any key, given the failing index of one key. Records nothing if the
-     * time budget runs out.
+     * Adds the time of the earliest violation on any key to the details. Adds nothing if the time budget runs out.
+     *
+     * @param failing the history index of the first illegal completion on one invalid key
+     * @param others the results of the other invalid keys
      */
     private void recordFirstViolation(int failing, List<KeyResult> others, Map<String, @Nullable Object> details) {
         BudgetMeter share = meter.share(FIRST_VIOLATION_TIME_FRACTION);

@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks linearizability: each call must appear to take effect at one instant between its invocation and its
- * completion, in an order that is legal for the model. A failed call has no effect. An indeterminate call ({@code
- * info},
- * or never completed) takes effect once at any time after its invocation, or never. Keys are checked independently and
- * in parallel.
+ * completion, in an order that is legal for the model. A failed call has no effect. An indeterminate call, which ended
+ * with {@code info} or never completed, takes effect once at any time after its invocation, or never. Keys are checked
+ * independently and in parallel.
  *
  * <p>Defaults to the model's initial state and {@link NullRead#UNSET}. Immutable and thread-safe.
  *

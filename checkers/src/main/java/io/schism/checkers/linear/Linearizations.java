@@ -27,7 +27,9 @@ final class Linearizations {
 
     private Linearizations() {}
 
-    /** Returns the states that the target call could have observed while it was pending, ignoring its response. */
+    /**
+     * Returns the states that the call {@code target} could have observed while it was pending, ignoring its response.
+     */
     static Set<Object> observed(Calls calls, int target, Object initial, BudgetMeter meter) {
         Map<Integer, Action> trackedActions = new HashMap<>();
         for (int call = 0; call < calls.size(); call++) {
@@ -49,10 +51,13 @@ final class Linearizations {
         return states;
     }
 
-    /** A model state paired with the state that the target call observed, or null if it has not taken effect yet. */
+    /**
+     * A model state, paired with the state that the examined call observed. {@code observed} is null until that call
+     * takes effect.
+     */
     private record TrackedState(Object state, @Nullable Object observed) {}
 
-    /** Applies the action of a call other than the target to a {@link TrackedState} state. */
+    /** Applies an action to the model state of a {@link TrackedState}, and leaves the observed state unchanged. */
     private record TrackedAction(Action action) implements Action {
         @Override
         public List<Object> after(Object state) {

@@ -212,7 +212,10 @@ final class Search {
         newCallCount = 0;
     }
 
-    /** Returns the word that holds the call's bit. For an overwrite, {@code unseen} selects free instead of used. */
+    /**
+     * Returns the word that holds the call's bit. For an overwrite, {@code unseen} selects its "free" bit instead of
+     * its "used" bit; see {@link ConfigurationLayout}.
+     */
     private int wordOf(int call, boolean unseen) {
         int word = layout.slot[call] >> 6;
         return switch (effects[calls.action(call)]) {
@@ -376,7 +379,10 @@ final class Search {
         return (count & ((1L << layout.countWidth[action]) - 1)) >= available[action];
     }
 
-    /** Returns whether a pending overwrite other than this call is neither used nor free in {@code base}. */
+    /**
+     * Returns whether some pending overwrite other than {@code call} has neither its "used" nor its "free" bit set in
+     * {@code base}.
+     */
     private boolean hasOverwriteToFree(int call) {
         int span = pendingOverwrites.length;
         for (int i = 0; i < span; i++) {
@@ -391,7 +397,10 @@ final class Search {
         return false;
     }
 
-    /** Moves {@code scratch} to the given state and applies eager reads. Returns whether there were any. */
+    /**
+     * Moves {@code scratch} to the given state and applies the pending reads that are legal in it. Returns whether any
+     * read was applied.
+     */
     private boolean enter(int state, boolean overwritten) {
         scratch[0] = state;
         int span = pendingOverwrites.length;
@@ -536,7 +545,10 @@ final class Search {
         return true;
     }
 
-    /** Adds {@code scratch} to the next set if the returning call has been applied, or else queues it for expansion. */
+    /**
+     * Adds {@code scratch} to the configurations for the next event if the returning call has been applied in it, and
+     * otherwise queues it for expansion.
+     */
     private void enqueueSuccessor(int doneWord, long bit, boolean unobserved) {
         if (lookahead != null && isDeadEnd(lookahead)) {
             return;

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks sets. If no call reads the whole set, the elements are independent and each is checked separately (Abdulla et
- * al., PLDI 2025, on sets). The general search checks each element, because it handles indeterminate calls and repeated
- * adds and removes.
+ * al., PLDI 2025, on sets). Each element is checked by the general {@link Search}, which handles indeterminate calls
+ * and repeated adds and removes.
  *
  * <p>A grow-only set with whole-set reads is checked in O(n log n) time, where n includes the elements of all reads.
- * The reads must form a chain under inclusion, which assigns each call a <em>level</em>. A read of the k-th set has
- * level 2k. The adds of an element that first appears in the k-th set have level 2k-1 or higher, and one of them
- * exactly 2k-1; elements that are never read come after the last set. A linearization is an order in which levels never
- * decrease, and calls of the same level can be in any order. One exists if and only if no call returned before a call
- * of a lower level was invoked.
+ * The results of the reads must form a chain under inclusion, which assigns each call a <em>level</em>. A read that
+ * returned the k-th set of the chain has level 2k. The adds of an element that first appears in the k-th set have level
+ * 2k-1 or higher, and one of them exactly 2k-1; elements that are never read come after the last set. A linearization
+ * is an order in which levels never decrease, and calls of the same level can be in any order. Such an order exists if
+ * and only if no call returned before a call of a lower level was invoked.
  *
  * <p>If an element is added more than once, the add that was invoked first gets the element's level, because it is the
  * least constrained. Every other add is raised to the highest level that completed before its invocation, which is the
@@ -71,7 +71,8 @@ final class SetMonitor {
             SearchResult result = Search.run(all.restricted(entry.getValue()).compacted(), start, meter);
             explored += result.configurations();
             if (result.isInvalid()) {
-                // Report a core rather than a failing index, because another element may have failed earlier.
+                // Report the failing call rather than the index of the first failure, because the calls on another
+                // element may have failed earlier.
                 return SearchResult.invalidBecauseOf(all, all.returnedAt(result.failing()));
             }
         }

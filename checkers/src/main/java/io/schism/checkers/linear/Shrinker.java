@@ -70,7 +70,7 @@ final class Shrinker {
     /**
      * Selects the calls of the counterexample.
      *
-     * @param reason the reason for the violation, whose deciding calls are always kept
+     * @param reason the reason for the violation; the calls that prove it are always kept
      * @param core the invocation indexes of calls that are known to conflict
      */
     Counterexample shrink(ViolationReason reason, Collection<Integer> core) {
@@ -128,8 +128,9 @@ final class Shrinker {
     }
 
     /**
-     * Repairs a selection until the target is the first call to fail. Adds the write that an earlier failing call
-     * depends on, or drops that call if there is none. Returns null if the selection cannot be repaired.
+     * Adjusts a selection of calls until the call under investigation, {@code target}, is the first to fail. If an
+     * earlier call fails, adds the write that it depends on, or drops the call if there is no such write. Returns null
+     * if the selection cannot be repaired.
      */
     private @Nullable BitSet repair(BitSet selection, BitSet required) {
         BitSet kept = (BitSet) selection.clone();
@@ -171,7 +172,7 @@ final class Shrinker {
         }
     }
 
-    /** Returns the last call that offers a value this call needs and is neither kept nor dropped, or -1. */
+    /** Returns the last call that wrote a value that {@code call} observed and is neither kept nor dropped, or -1. */
     private int lastOffer(int call, BitSet kept, BitSet dropped) {
         List<Object> needs = all.actionOf(call).needs();
         for (int other = all.size() - 1; needs != null && other >= 0; other--) {
@@ -186,8 +187,8 @@ final class Shrinker {
     }
 
     /**
-     * Returns the states that the target could observe in the selection if they match the whole history exactly, and
-     * otherwise an empty set.
+     * Returns the states that the failing call could observe among the selected calls, provided that it could observe
+     * exactly the same states in the whole history. Otherwise returns an empty set.
      */
     private Set<Object> exactStates(BitSet kept) {
         try {
@@ -209,8 +210,8 @@ final class Shrinker {
     }
 
     /**
-     * Returns whether the target could observe exactly these states in the whole history, by replacing it with probe
-     * reads.
+     * Returns whether the failing call could observe exactly these states in the whole history. Tests this by replacing
+     * the call with a {@link Probe} and searching again.
      */
     private boolean matchesWholeHistory(Set<Object> states) {
         return !possible(new Probe(states, false))
@@ -236,8 +237,8 @@ final class Shrinker {
     }
 
     /**
-     * Removes as many calls as possible while the target still fails first and, unless {@code states} is empty, can
-     * observe the same states.
+     * Removes as many calls as possible while {@code target} remains the first call to fail and, unless {@code states}
+     * is empty, can still observe exactly those states.
      */
     private BitSet minimize(BitSet start, BitSet required, Set<Object> states) {
         BitSet kept = start;
@@ -276,8 +277,8 @@ final class Shrinker {
     }
 
     /**
-     * Tries to remove the call's whole group, because calls such as acquire and release can only be removed together.
-     * Returns null if the rest is not a counterexample.
+     * Tries to remove all calls with the same {@link Action#group} as this call, because calls such as acquire and
+     * release can only be removed together. Returns null if the remaining calls are not a counterexample.
      */
     private @Nullable BitSet withoutGroup(int call, BitSet kept, BitSet required, Set<Object> states) {
         Object group = all.actionOf(call).group();

@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * precede B if and only if some call of A returned before some call of B was invoked, that is, f(A) &lt; s(B). Claim:
  * an order exists if and only if no two blocks must each precede the other.
  *
- * <p>Proof: call A <em>forward</em> if f(A) &lt; s(A), and <em>backward</em> otherwise. By the condition, the open
- * intervals (f, s) of forward blocks are disjoint, and the interval [s, f] of a backward block lies inside none of
- * them, so it has a point outside all of them. Sort forward blocks by their interval and backward blocks by such a
- * point. If X sorts before Y, then s(X) &lt;= f(Y): X's interval ends, or its point lies, at or after s(X), and Y's
- * interval starts, or its point lies, at or before f(Y). So Y need not precede X.
+ * <p>Proof: call A <em>forward</em> if f(A) &lt; s(A), and <em>backward</em> otherwise. If no two blocks must each
+ * precede the other, the open intervals (f, s) of forward blocks are disjoint, and the interval [s, f] of a backward
+ * block lies inside none of them, so it has a point outside all of them. Sort forward blocks by their interval and
+ * backward blocks by such a point. If X sorts before Y, then s(X) &lt;= f(Y): X's interval ends, or its point lies, at
+ * or after s(X), and Y's interval starts, or its point lies, at or before f(Y). So Y need not precede X.
  */
 final class UniqueRegister {
     private static final int NONE = -1;

@@ -62,7 +62,8 @@ final class UnobservedCalls {
     }
 
     private static Calls keepObserved(Calls calls, BitSet dropped, int[][] offers, int[][] needs, int tokens) {
-        // Per token: the indeterminate calls that offer it, in invocation order, and how many of them are kept so far.
+        // For each token (an observable value): the indeterminate calls that write it, in invocation order, and how
+        // many of them are kept so far.
         int[][] offering = new int[tokens][];
         int[] counts = new int[tokens];
         dropped.stream().forEach(call -> {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * the value it returned was never written or had already been overwritten.
  *
  * @param anomaly the name of the anomaly, which starts the violation message
- * @param message the reason, as a clause that follows "but"; null if there is no simple reason
+ * @param message the reason, as a clause that follows "but" in the violation message; null if there is no simple reason
  * @param deciding the history indexes of the invocations that prove the violation
  * @param context the history indexes of failed or later invocations that are shown for context
  * @param replacedBy the history index of the invocation that overwrote the observed value, or {@link History#NONE}
@@ -49,7 +49,7 @@ record ViolationReason(
         return new ViolationReason(NOT_LINEARIZABLE, null, deciding, List.of(), History.NONE);
     }
 
-    /** Finds the reason why one call, the target, is not linearizable. Not thread-safe. */
+    /** Finds the reason why the failing call, {@code target}, is not linearizable. Not thread-safe. */
     static final class Finder {
         private final History history;
         private final Model model;
@@ -64,7 +64,7 @@ record ViolationReason(
          * Creates a finder.
          *
          * @param calls all calls on the key
-         * @param failing the history index of the target's completion
+         * @param failing the history index of the failing call's completion
          */
         Finder(History history, Model model, Object initial, @Nullable Object key, Calls calls, int failing) {
             this.history = history;
@@ -116,7 +116,8 @@ record ViolationReason(
         }
 
         /**
-         * Explains a value that no successful or pending call had written when the target returned, or returns null.
+         * Explains an observed value that no successful or pending call had written when the failing call returned.
+         * Returns null if the value may have been written by then.
          */
         private @Nullable ViolationReason neverWritten(Object token) {
             int[] offers = otherCalls(call -> calls.actionOf(call).offers().contains(token));
@@ -151,7 +152,7 @@ record ViolationReason(
             return of(NOT_LINEARIZABLE, never);
         }
 
-        /** Returns the history indexes of failed invocations that would have written the token's value. */
+        /** Returns the history indexes of failed invocations that would have written the value {@code token}. */
         private List<Integer> failed(Object token) {
             List<Integer> failed = new ArrayList<>();
             for (int index = 0; index < history.size(); index++) {
@@ -180,9 +181,9 @@ record ViolationReason(
         }
 
         /**
-         * Explains a value that was overwritten after its last write and before the target was invoked. If the value
-         * has only one write, that write took effect no later than the first call that observed it, even if it is
-         * indeterminate.
+         * Explains an observed value that was overwritten after its last write and before the failing call was invoked.
+         * If the value has only one write, that write took effect no later than the first call that observed the value,
+         * even if the write is indeterminate.
          */
         private ViolationReason overwritten(Object token) {
             int[] offers = otherCalls(call -> invokedBeforeTargetReturned(call)
@@ -230,7 +231,10 @@ record ViolationReason(
             return new ViolationReason(anomaly, message, deciding, List.of(), calls.invoked(other));
         }
 
-        /** Returns the first call to complete that observed the token, or -1 if none completed before its writer. */
+        /**
+         * Returns the first call to complete that observed the value {@code token}, or -1 if no such call completed
+         * before {@code offer}, the call that wrote the value.
+         */
         private int firstObserver(Object token, int offer) {
             int first = -1;
             for (int call : otherCalls(other -> other != offer && calls.ok(other))) {
@@ -350,7 +354,10 @@ record ViolationReason(
     /** Formats calls and values for violation messages. */
     static final class CallFormatter {
         private static final int MAX_LIST_LENGTH = 12;
-        /** Earlier times are omitted, because they would print as 0.000 s or the history has no timestamps. */
+        /**
+         * Times below this limit are omitted from messages: they would print as 0.000 s, or mean that the history has
+         * no timestamps.
+         */
         private static final long MIN_TIME_NANOS = 1_000_000;
 
         /** The functions whose argument is only a placeholder for the result. */
@@ -389,7 +396,7 @@ record ViolationReason(
             return subset.substring(0, subset.length() - 1) + ", …] (" + list.size() + " elements)";
         }
 
-        /** Formats an argument, a result or a shown state of the model. */
+        /** Formats an argument, a result, or a model state in its JSON form. */
         String value(@Nullable Object value) {
             String description = model.describe(value);
             return description == null ? text(value) : description;

@@ -32,15 +32,18 @@ public interface Action {
     }
 
     /**
-     * Returns whether this call can be removed from a linearizable history if no other call {@link #needs} what it
-     * {@link #offers}. Precisely: if no call between this one and the next {@link Effect#OVERWRITES} call needs what it
-     * offers, the same sequence must be legal without it.
+     * Returns whether this call can be removed from a linearizable history if no other call {@link #needs} what this
+     * call {@link #offers}. Precisely: if no call between this one and the next {@link Effect#OVERWRITES} call needs
+     * what this one offers, the same sequence must be legal without this call.
      */
     default boolean omissible() {
         return effect() == Effect.READS;
     }
 
-    /** Returns tokens for what this call makes observable to other calls, such as the value written. */
+    /**
+     * Returns the values that this call makes observable to other calls, such as the value written. Each value is a
+     * <em>token</em>: any object that is equal to its counterpart in another call's {@link #needs}.
+     */
     default List<Object> offers() {
         return List.of();
     }
@@ -54,16 +57,17 @@ public interface Action {
     }
 
     /**
-     * Returns an equivalent action for the case that no other call needs what this one offers, with the offered value
-     * made anonymous. Calls that differ only in unobserved values then become equal, which reduces the search.
+     * Returns this action with the value it writes replaced by a shared placeholder. The checker uses the result only
+     * if no other call observes that value. Calls that differ only in unobserved values then become equal, which
+     * reduces the search.
      */
     default Action anonymous() {
         return this;
     }
 
     /**
-     * Returns tokens for what this call must have observed, such as the value read. Defaults to null, which means that
-     * it may depend on anything.
+     * Returns the values that this call must have observed, such as the value read, as tokens that are equal to those
+     * in the writer's {@link #offers}. Defaults to null, which means that the call may depend on anything.
      */
     default @Nullable List<Object> needs() {
         return null;
@@ -75,8 +79,8 @@ public interface Action {
     }
 
     /**
-     * Returns whether the token's value is absent immediately after this call, regardless of the previous state, for
-     * example because the call wrote or read a different value.
+     * Returns whether the value that a token from {@link #needs} represents is absent immediately after this call,
+     * regardless of the previous state, for example because the call wrote or read a different value.
      */
     default boolean rulesOut(Object token) {
         return false;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * final class Tally implements Model {
  *     public String name() { return "tally"; }
  *     public Object initial(Object value) { return value == null ? 0L : value; }
- *     public Action understand(Call call) { return new Add((Long) call.argument()); }
+ *     public Action toAction(Call call) { return new Add((Long) call.argument()); }
  * }
  * }</pre>
  */
@@ -42,8 +42,8 @@ public interface Model {
     @Nullable Action toAction(Call call);
 
     /**
-     * Formats an argument, a result or a {@linkplain #toJson shown} state for a violation message. Returns null, the
-     * default, to print it as a literal.
+     * Formats an argument, a result or a state (as returned by {@link #toJson}) for a violation message. Returns null,
+     * the default, to print the value as a literal.
      */
     default @Nullable String describe(@Nullable Object value) {
         return null;

@@ -176,7 +176,7 @@ final class MultiRegister implements Model {
         }
     }
 
-    /** A token that pairs a register with a value. */
+    /** A register and its value, as used in {@link Action#offers} and {@link Action#needs}. */
     record RegisterValue(Object register, Optional<Object> value) {
         @Override
         public String toString() {

@@ -72,8 +72,8 @@ public sealed interface SetAction extends Action {
     }
 
     /**
-     * A read of the whole set. {@code twice} is an element that the response repeated, which is always illegal, or
-     * null.
+     * A read of the whole set. {@code duplicate} is an element that the response listed more than once, which is always
+     * illegal, or null if there is none.
      */
     record ReadAll(Set<Object> elements, @Nullable Object duplicate) implements SetAction {
         @Override

@@ -8,8 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register whose version increases by one with each change, like an etcd key and its {@code version}. Checking both
- * exposes lost or duplicated writes that the values alone would hide. Jepsen's etcd tests use the same model.
+ * A register whose version increases by one with each change, like an etcd key and its {@code version}. Checking the
+ * version as well as the value exposes lost or duplicated writes that the values alone would hide. Jepsen's etcd tests
+ * use the same model.
  *
  * <table>
  * <caption>Operations</caption>

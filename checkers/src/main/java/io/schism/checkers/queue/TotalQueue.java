@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>An indeterminate enqueue may or may not have taken effect. An indeterminate dequeue may have removed one element,
- * and an indeterminate drain or batch any number, so that many missing elements are not reported as lost. If elements
- * are missing but none is provably lost, for example because the queue was never found empty, the verdict is
- * {@code unknown}. Runs in one pass and ignores the budget.
+ * and an indeterminate drain or batch any number; missing elements that these operations can account for are not
+ * reported as lost. If elements are missing but none is provably lost, for example because the queue was never found
+ * empty, the verdict is {@code unknown}. Runs in one pass and ignores the budget.
  */
 public final class TotalQueue implements Checker {
     private static final String NAME = "total-queue";
@@ -258,7 +258,10 @@ public final class TotalQueue implements Checker {
             losses.subList((int) excused, losses.size()).forEach(Runnable::run);
         }
 
-        /** Returns whether all acknowledged enqueues completed before the last empty observation was invoked. */
+        /**
+         * Returns whether all acknowledged enqueues of the element completed before the invocation of the last
+         * operation that found the queue empty.
+         */
         private boolean isProvablyLost(Entry entry) {
             return lastEmptyInvocation != History.NONE
                     && entry.enqueued.stream()

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  *   <li>A legal read is applied immediately.
  *   <li>A value is not overwritten while an operation still expects it and no remaining write can restore it.
  *   <li>An indeterminate operation is applied only when another operation is waiting for its value.
- *   <li>Each state is visited once. States are compared by a 128-bit Zobrist hash.
+ *   <li>Each search state is visited once. States are compared by a 128-bit Zobrist hash.
  * </ul>
  */
 final class Interleavings {
@@ -155,7 +155,8 @@ final class Interleavings {
             if (!awaited.add(awaitedValue)) {
                 continue;
             }
-            // Operations with the same effect are interchangeable once they are enabled.
+            // Among the operations whose process has reached them, those with the same effect are interchangeable, so
+            // try only one.
             Set<Integer> effects = new HashSet<>();
             for (int i : indeterminateByValue.getOrDefault(awaitedValue, List.of())) {
                 meter.work(1);

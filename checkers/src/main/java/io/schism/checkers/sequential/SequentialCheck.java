@@ -176,8 +176,9 @@ final class SequentialCheck {
     }
 
     /**
-     * Returns the kept operations plus, transitively, all operations that write a value they expect. A legal order of
-     * the whole history is also legal for such a subset, so a violation in the subset is a real violation.
+     * Returns the kept operations plus, transitively, all operations that write a value that a kept operation reads or
+     * compares. A legal order of the whole history is also legal for such a subset, so a violation in the subset is a
+     * real violation.
      */
     private static List<Access> withWriters(List<Access> all, BitSet kept) {
         Map<Integer, List<Integer>> writers = IntStream.range(0, all.size())

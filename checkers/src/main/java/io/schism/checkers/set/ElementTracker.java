@@ -176,7 +176,10 @@ final class ElementTracker {
             }
         }
 
-        /** Returns whether a read missed the element although it was invoked after the element was known. */
+        /**
+         * Returns whether a read missed the element although the read was invoked after an add or another read had
+         * confirmed the element.
+         */
         boolean missed() {
             return (initial() || known != History.NONE) && lastAbsentInvocation > known;
         }

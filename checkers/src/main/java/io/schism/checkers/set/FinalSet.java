@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations: {@code add} is invoked with a non-null element. {@code read} returns the list of all elements, or null
  * for an empty set. Each key is a separate set.
  *
- * <p>Anomalies: {@code duplicated} (the final read contains an element twice), {@code lost} (it lacks an element that
- * was acknowledged before it was invoked) and {@code unexpected} (it contains an element whose add failed or had not
- * been invoked). Indeterminate adds and adds concurrent with the final read may be present or absent. Runs in linear
- * time and ignores the time budget.
+ * <p>Anomalies: {@code duplicated} (the final read contains an element twice), {@code lost} (the final read lacks an
+ * element that was acknowledged before the read was invoked) and {@code unexpected} (the final read contains an element
+ * whose add failed or had not been invoked). Indeterminate adds and adds concurrent with the final read may be present
+ * or absent. Runs in linear time and ignores the time budget.
  */
 public final class FinalSet implements Checker {
     private static final String NAME = "set";

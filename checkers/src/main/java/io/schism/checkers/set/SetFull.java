@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * used. {@code read} returns the list of all elements, or null for an empty set. Each key is a separate set. An element
  * is <em>known</em> once its add, or a read that returned it, has completed {@code ok}. Anomalies:
  * <ul>
- *   <li>{@code lost}: missing from a read invoked after it was known and after all reads that returned it completed;
- *   <li>{@code stale}: missing from a read invoked after it was known, but not lost; a violation only if the set must
- *       be linearizable;
+ *   <li>{@code lost}: missing from a read that was invoked after the element was known and after every read that
+ *       returned the element had completed;
+ *   <li>{@code stale}: missing from a read that was invoked after the element was known, but not lost; a violation only
+ *       if the set must be linearizable;
  *   <li>{@code duplicated}: returned twice by one read;
  *   <li>{@code unexpected}: returned before its add was invoked, or although its add failed.
  * </ul>

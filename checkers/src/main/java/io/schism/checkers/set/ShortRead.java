@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Abbreviates a large set read for evidence. The value becomes a map with the number of {@code elements}, the relevant
- * element under {@code with} or {@code without}, and {@code times} if that element is duplicated. A filtered list would
- * be mistaken for the whole set.
+ * element under {@code with} or {@code without}, and {@code times} if that element is duplicated. It is a map because a
+ * reader would mistake a shortened list for the whole set.
  */
 public final class ShortRead {
     private static final int MAX_LENGTH = 8;

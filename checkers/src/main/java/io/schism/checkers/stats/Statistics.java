@@ -16,11 +16,13 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts every kind of operation by its outcome, with latency quantiles of {@code ok} operations. The totals and
- * the throughput exclude {@linkplain OperationKind#BOOKKEEPING bookkeeping}. Also lists the {@link UnexpectedErrors}.
+ * Counts the operations of each function by outcome, with latency quantiles of {@code ok} operations. The totals and
+ * the throughput exclude {@linkplain OperationKind#BOOKKEEPING bookkeeping} operations, such as watch polls and
+ * keep-alives. Also lists the {@link UnexpectedErrors}.
  *
- * <p>A history without operations is {@code unknown}. Whether enough of them succeeded is checked by {@link
- * io.schism.checkers.liveness.Liveness}. One pass; ignores the budget.
+ * <p>The verdict is {@code unknown} for a history without operations, and otherwise {@code valid}. Whether enough
+ * operations succeeded is checked by {@link io.schism.checkers.liveness.Liveness}. Runs in one pass and ignores the
+ * budget.
  */
 public final class Statistics implements Checker {
     private static final String NAME = "statistics";

@@ -19,7 +19,7 @@ public record UnexpectedErrors(long total, List<Group> groups) {
     private static final int MAX_GROUPS = 5;
     private static final int MAX_TRACKED = 10_000;
     private static final int MAX_LENGTH = 200;
-    /** Decimal and hexadecimal numbers: revisions, ports, lease and member ids. */
+    /** Matches decimal and hexadecimal numbers, such as revisions, ports, lease ids and member ids. */
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]*[0-9][0-9a-f]*");
 
     public UnexpectedErrors {
@@ -76,12 +76,12 @@ public record UnexpectedErrors(long total, List<Group> groups) {
                 .strip();
     }
 
-    /** Returns the key under which messages are grouped. */
+    /** Replaces each number in a message with an ellipsis. Messages with the same result form one group. */
     public static String withoutNumbers(String message) {
         return NUMBER.matcher(message).replaceAll("…");
     }
 
-    /** Returns the form stored in {@code verdict.json}. */
+    /** Returns the errors as the JSON object that is stored in {@code verdict.json}. */
     Map<String, Object> details() {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("total", total);

@@ -4,8 +4,9 @@ import io.schism.checkers.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * The external reads and the installed versions of the members of some {@link Observations}. Transactions are numbered
- * by their index among the members. Each key has an initial version, and one version for each member that wrote it.
+ * Indexes which version each committed transaction in {@link Observations#members} read and wrote. Transactions are
+ * numbered by their index in that array. Each key has an initial version, and one version for each of these
+ * transactions that wrote the key. A transaction's reads of its own writes are omitted.
  */
 final class Accesses {
     static final int NONE = -1;
@@ -76,7 +77,10 @@ final class Accesses {
         return ((long) tableNumber << 32) | key;
     }
 
-    /** Returns the version that a transaction, by its number in the table, wrote; negative if it is not a member. */
+    /**
+     * Returns the version of a key that a transaction wrote, or a negative number if the transaction is not indexed
+     * here or did not write the key. {@code tableNumber} is its number in the {@link TransactionTable}.
+     */
     int version(int tableNumber, int ofKey) {
         return versions.get(id(tableNumber, ofKey));
     }

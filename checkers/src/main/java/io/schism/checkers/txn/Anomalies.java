@@ -30,7 +30,10 @@ final class Anomalies {
 
     /** The number of occurrences per anomaly that get evidence. */
     private static final int MAX_EVIDENCE = 3;
-    /** The maximum number of edges to follow when searching one component for one class of cycles. */
+    /**
+     * The maximum number of edges to follow when searching one strongly connected component for one class of cycles,
+     * such as G-single.
+     */
     private static final long SEARCH_STEPS = 50_000_000;
 
     private static final Set<String> UNDECIDED = Set.of(EMPTY, TIMEOUT);

@@ -14,9 +14,9 @@ import java.util.Set;
 
 /**
  * Infers version orders and dependencies from list reads. A list contains all earlier appends in order, so the longest
- * read of a key gives its version order, and an append that is missing from it follows all appends in it (K. Kingsbury,
- * P. Alvaro, "Elle", VLDB 2020, section 4.2). An indeterminate append took effect if a read observed it; otherwise it
- * implies nothing.
+ * read of a key gives its version order, and an append that is missing from that read follows all appends in it (K.
+ * Kingsbury, P. Alvaro, "Elle", VLDB 2020, section 4.2). An indeterminate append took effect if a read observed it;
+ * otherwise it implies nothing.
  */
 final class AppendAnalysis {
     private static final int UNSEEN = -1;
@@ -80,12 +80,18 @@ final class AppendAnalysis {
         }
     }
 
-    /** Returns a key's version order as the appending micro-operations; negative where no transaction appended. */
+    /**
+     * Returns a key's version order: for each version, the micro-operation that appended it, or a negative number if no
+     * transaction appended it.
+     */
     int[] order(int key) {
         return orders[key];
     }
 
-    /** Returns the order of the observed appends of each key. Committed appends that no read observed follow them. */
+    /**
+     * Returns the known write orders: for each key, the order of the appends that a read observed, and for each
+     * unobserved append, that it follows the last observed one.
+     */
     List<Observations.Chain> chains() {
         List<Observations.Chain> chains = new ArrayList<>();
         TransactionTable.ByKey byKey = transactions.byKey();
@@ -299,7 +305,10 @@ final class AppendAnalysis {
         }
     }
 
-    /** Returns whether the later of two appends by one transaction was observed without the earlier one before it. */
+    /**
+     * Given two appends to a key by one transaction, returns whether a read observed the later append without the
+     * earlier append before it.
+     */
     private boolean reordered(int earlier, int later) {
         return versionIndex[later] != UNSEEN
                 && (versionIndex[earlier] == UNSEEN || versionIndex[earlier] > versionIndex[later]);

@@ -186,7 +186,10 @@ final class AppendEvidence {
             return analysis.order(key).length == 0 ? NONE : new int[] {semantics.longestReader(key)};
         }
 
-        /** Returns whether a read contains an appended element. For an rw edge, that requires inconsistent lists. */
+        /**
+         * Returns whether the list that a read returned contains the element of an append. For the two ends of an rw
+         * edge, this is possible only if the reads of the key are mutually inconsistent.
+         */
         private boolean contains(int read, int append) {
             return formatter.valueOf(read) instanceof List<?> list
                     && list.stream()

@@ -35,7 +35,7 @@ final class AppendSemantics implements Semantics {
     /**
      * An internal inconsistency of one transaction.
      *
-     * @param future whether it read an element before appending it
+     * @param future whether the transaction read an element before appending that element itself
      * @param mopIndex the index of the offending micro-operation
      */
     record InternalAnomaly(int transaction, boolean future, int mopIndex, String message) {}

@@ -10,9 +10,15 @@ import org.sat4j.minisat.core.IPhaseSelectionStrategy;
 import org.sat4j.specs.ContradictionException;
 import org.sat4j.specs.TimeoutException;
 
-/** A growing set of clauses, solved by SAT4J. A literal is a variable from 1, or its negation. Not thread-safe. */
+/**
+ * A growing set of Boolean clauses, solved by SAT4J. A literal is a variable number, starting at 1, or its negation.
+ * Not thread-safe.
+ */
 final class Clauses {
-    /** A limit in conflicts returns control to the budget without SAT4J's timer thread. */
+    /**
+     * The solver pauses after this many conflicts so that the budget can be checked. Unlike a timeout, a conflict limit
+     * needs no SAT4J timer thread.
+     */
     private static final int CONFLICTS_PER_SLICE = 1_000;
 
     private final ICDCL<?> solver = SolverFactory.newGlucose21();
@@ -54,7 +60,7 @@ final class Clauses {
             try {
                 contradictory = !solver.isSatisfiable();
             } catch (TimeoutException e) {
-                continue; // The next slice keeps the learned clauses.
+                continue; // The solver resumes with the clauses that it has learned.
             }
             if (!contradictory) {
                 for (int literal : solver.model()) {
@@ -66,7 +72,7 @@ final class Clauses {
         return false;
     }
 
-    /** Makes the solver keep every value that no clause forces it to change. */
+    /** Makes the solver keep the current value of each variable unless a clause forces a change. */
     private record CurrentValues(BitSet values) implements IPhaseSelectionStrategy {
         @Override
         public int select(int variable) {

@@ -69,7 +69,10 @@ final class Components {
         private final Digraph graph;
         private final BudgetMeter meter;
 
-        /** Per vertex: 0 if unvisited, its visit index while open, and its component (above any index) once closed. */
+        /**
+         * For each vertex: 0 if unvisited, then its visit index, and finally its component number, which is greater
+         * than any visit index.
+         */
         private final int[] index;
 
         private final boolean[] notRoot;

@@ -12,16 +12,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a strongly connected component for one short cycle of each class, most severe class first. Skips classes
- * that an earlier cycle implies.
+ * Searches a strongly connected component for one short cycle of each anomaly class (G0, G1c, G-single, G-nonadjacent,
+ * G2), most severe class first. Skips classes that an earlier cycle implies.
  *
  * <p>For all classes but one, the components of a {@link Subgraph.View} decide in linear time whether a cycle exists,
  * and only then is a short one searched for. The exception is G-single (exactly one anti-dependency), which needs a
  * separate search per anti-dependency. Only that search can reach the step limit without a result.
  *
- * <p>It suffices to search for closed walks, because a shortest walk without adjacent anti-dependencies is a simple
- * cycle. If it visited a transaction twice, it could be split there into two shorter walks, and the split can make
- * anti-dependencies adjacent in at most one of them.
+ * <p>It suffices to search for closed walks, because a shortest closed walk without adjacent anti-dependencies is a
+ * simple cycle. If the walk visited a transaction twice, it could be split there into two shorter walks, and the split
+ * can make anti-dependencies adjacent in at most one of them.
  */
 final class CycleSearch {
     private static final int DATA = DependencyGraph.WW | DependencyGraph.WR;
@@ -273,7 +273,10 @@ final class CycleSearch {
         return false;
     }
 
-    /** Enqueues a node if it is unvisited and in the goal's component. Returns whether it is the goal. */
+    /**
+     * Enqueues a node if it is unvisited and in the same component as {@code goal}, the node at which the walk started.
+     * Returns whether the node is {@code goal}, which closes the cycle.
+     */
     private boolean reach(int node, int from, Edge.Type type) {
         if (node == goal) {
             parent[node] = from;

@@ -3,8 +3,8 @@ package io.schism.checkers.txn;
 /**
  * An edge of a {@link Polygraph}. Transactions and versions are numbered as in {@link Accesses}.
  *
- * @param subject the version or chain that causes the edge; see {@link Kind}
- * @param literal the order of two versions that the edge assumes, or 0 if it always holds
+ * @param subject the version, or the index of the known write order, that causes the edge; see {@link Kind}
+ * @param literal the SAT literal for the order of two versions that the edge assumes, or 0 if the edge always holds
  */
 record Dependency(Kind kind, int from, int to, int subject, int literal) {
     enum Kind {

@@ -67,9 +67,9 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
         }
 
         /**
-         * Adds an anti-dependency from each reader to each writer other than itself. Large sets are connected through a
-         * hub. A reader that is also a writer must not reach itself, so it uses two hubs: one for the writers before it
-         * in the list, and one for those after it.
+         * Adds an anti-dependency from each reader to each writer, except from a transaction to itself. Large sets are
+         * connected through a hub (an auxiliary vertex). A reader that is also a writer must not reach itself, so it
+         * uses two hubs: one for the writers before it in the list, and one for those after it.
          *
          * @param writers must not contain duplicates, or a reader could reach itself
          * @param maxDirectEdges the maximum number of pairs that get direct edges; above it, the number of edges is

@@ -22,7 +22,10 @@ enum IsolationLevel {
     SESSION_SNAPSHOT(Rule.SNAPSHOT, Order.PROCESS, "strong-session-snapshot-isolation"),
     SNAPSHOT(Rule.SNAPSHOT, Order.NONE, "snapshot-isolation"),
     PREFIX(Rule.SNAPSHOT, Order.NONE, "prefix"),
-    /** Both models forbid exactly the cycles with at most one anti-dependency. */
+    /**
+     * Parallel snapshot isolation and Adya's consistent view (PL-2+) share this level, because both forbid exactly the
+     * cycles with at most one anti-dependency.
+     */
     PARALLEL_SNAPSHOT(Rule.TRANSITIVE, Order.NONE, "parallel-snapshot-isolation", "consistent-view"),
     CAUSAL(Rule.TRANSITIVE, Order.NONE, "causal-cerone"),
     UPDATE_ATOMIC(Rule.ATOMIC, Order.NONE, "update-atomic"),
@@ -55,7 +58,10 @@ enum IsolationLevel {
         this.models = List.of(models);
     }
 
-    /** Returns the strongest levels that the given consistency models include. */
+    /**
+     * Returns the levels that must be checked for the given consistency models: every level that one of the models
+     * implies, except those implied by another returned level.
+     */
     static List<IsolationLevel> requiredBy(Collection<String> models) {
         List<IsolationLevel> all = Arrays.stream(values())
                 .filter(level -> level.models.stream().anyMatch(model -> Lattice.includes(models, model)))
@@ -69,7 +75,10 @@ enum IsolationLevel {
         return Lattice.includes(List.of(model()), other.model());
     }
 
-    /** Returns whether a transaction observes all earlier writers of the keys that it writes. */
+    /**
+     * Returns whether this level forbids write conflicts: a transaction must observe all earlier writers of the keys
+     * that it writes.
+     */
     boolean ordersWriters() {
         return this != PREFIX && this != CAUSAL && this != READ_ATOMIC && this != MONOTONIC_ATOMIC_VIEW;
     }
@@ -86,7 +95,7 @@ enum IsolationLevel {
         return models.get(0);
     }
 
-    /** Returns the models that a history violates if it has no version order at this level. */
+    /** Returns the consistency models that a history violates if no version order satisfies this level. */
     List<String> models() {
         return models;
     }

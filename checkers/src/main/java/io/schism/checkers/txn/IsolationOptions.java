@@ -52,12 +52,15 @@ public final class IsolationOptions {
         return forbidden;
     }
 
-    /** Returns the levels for which a valid history must have a version order. */
+    /** Returns the isolation levels that a valid history must satisfy, each with some version order. */
     List<IsolationLevel> levels() {
         return IsolationLevel.requiredBy(consistencyModels);
     }
 
-    /** Returns the requested models that forbid no anomaly and that no other requested model includes. */
+    /**
+     * Returns the requested models that the checker cannot check: they forbid no known anomaly, and no checkable
+     * requested model implies them.
+     */
     List<String> uncheckedModels() {
         List<String> checked = consistencyModels.stream()
                 .filter(model -> !Lattice.forbiddenBy(List.of(model)).isEmpty())
@@ -68,7 +71,10 @@ public final class IsolationOptions {
                 .toList();
     }
 
-    /** Returns the order whose edges are needed to detect the forbidden anomalies. */
+    /**
+     * Returns which edges the dependency graph needs besides data dependencies to detect the forbidden anomalies:
+     * real-time order, process order or none.
+     */
     Order order() {
         Set<String> forbidden = forbidden();
         for (Order order : List.of(Order.REALTIME, Order.PROCESS)) {
@@ -104,7 +110,10 @@ public final class IsolationOptions {
         return initial == null && !emptyAtStart ? null : (Long) codes.code(initial);
     }
 
-    /** Returns the maximum number of reader-writer pairs that get direct edges instead of hubs. */
+    /**
+     * Returns the maximum number of reader-writer pairs that get direct anti-dependency edges. More pairs are connected
+     * through auxiliary vertices; see {@link DependencyGraph}.
+     */
     int directEdges() {
         return directEdges;
     }
@@ -190,7 +199,10 @@ public final class IsolationOptions {
             return this;
         }
 
-        /** Sets the threshold for hubs, so that tests can exercise them with small histories. */
+        /**
+         * Sets {@link IsolationOptions#directEdges()}, so that tests can exercise the auxiliary vertices of the
+         * dependency graph with small histories.
+         */
         Builder directEdges(int limit) {
             directEdges = limit;
             return this;

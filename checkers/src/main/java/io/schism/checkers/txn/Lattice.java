@@ -198,7 +198,7 @@ final class Lattice {
         }
     }
 
-    /** Returns whether one of these models is the given one or a stronger one. */
+    /** Returns whether one of {@code models} is {@code model} or a stronger model. */
     static boolean includes(Collection<String> models, String model) {
         return reachable(INCLUDES, canonical(models)).containsAll(canonical(List.of(model)));
     }
@@ -207,7 +207,10 @@ final class Lattice {
         return boundary(anomalies, List.of());
     }
 
-    /** Returns the boundary for some anomalies together with models that are known to be violated. */
+    /**
+     * Returns the consistency models that are ruled out by the given anomalies and by models already known to be
+     * violated.
+     */
     static Boundary boundary(Collection<String> anomalies, Collection<String> violatedModels) {
         Set<String> violated = canonical(violatedModels);
         for (String anomaly : impliedBy(anomalies)) {

@@ -21,7 +21,7 @@ import java.util.Objects;
  * Experimental Observations" (VLDB 2020).
  *
  * <p>The checker is sound: every reported anomaly occurred. Where the order of unobserved appends matters, as under
- * snapshot isolation, the checker searches for one, like {@link RwRegister}.
+ * snapshot isolation, the checker searches for a valid version order, as {@link RwRegister} does.
  *
  * <p>The result's {@code details} contain {@code anomalies} (Elle's names, sorted), {@code not} (the weakest violated
  * consistency models), {@code alsoNot} (stronger violated models), {@code tolerated} (anomalies that the options

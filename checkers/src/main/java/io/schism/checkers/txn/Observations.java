@@ -17,21 +17,24 @@ import java.util.stream.IntStream;
  * @param source for each micro-operation, the transaction that it read from, {@link #INITIAL} or {@link #NONE}
  * @param readBy for each transaction, one transaction that read from it, or {@link #NONE}
  * @param chains the parts of the version order that are already known
- * @param lists whether a read also observes all versions before the one that it returns
+ * @param lists true for list-append, where a read also observes all versions before the one that it returns
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Observations(
         TransactionTable table, int[] members, int[] source, int[] readBy, List<Chain> chains, boolean lists) {
     /** The state of a key before its first write. */
     static final int INITIAL = -1;
-    /** Marks a micro-operation that is not an external read, or a transaction that has no reader. */
+    /**
+     * Marks a micro-operation that is not a read of another transaction's write or of the initial state, or a
+     * transaction that has no reader.
+     */
     static final int NONE = -2;
 
     /**
      * Transactions that are known to have written a key in this order.
      *
-     * @param basis how the order is known, for the evidence
-     * @param witnesses the transactions that show it
+     * @param basis a phrase for the evidence that says how the order is known
+     * @param witnesses the transactions whose operations establish the order
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Chain(int key, int[] writers, String basis, int... witnesses) {}
@@ -75,7 +78,8 @@ record Observations(
             }
         }
         for (Chain chain : lists ? chains : List.<Chain>of()) {
-            // The last writer of a chain was either read directly or not at all.
+            // A list read observes every writer in the chain. Skip the last writer: it is already marked if a read
+            // ended with its append, and otherwise no read observed it.
             for (int i = 0; i + 1 < chain.writers().length; i++) {
                 readBy[chain.writers()[i]] = chain.witnesses()[0];
             }
@@ -99,8 +103,8 @@ record Observations(
     }
 
     /**
-     * Restricts the observations to some members. Reads from other transactions are then ignored, so a version order of
-     * the whole is also one of the part.
+     * Restricts the observations to a subset of the transactions. Reads of values that other transactions wrote are
+     * then ignored, so a valid version order for all transactions is also valid for the subset.
      */
     Observations restrictedTo(int[] subset) {
         List<Chain> kept = new ArrayList<>();

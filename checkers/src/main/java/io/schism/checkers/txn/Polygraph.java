@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Sort the known edges topologically, close to the order of completion.
  *   <li>{@link Replay} the transactions in that order. If every read is legal, this is the version order.
- *   <li>Create a variable for each pair of versions involved in an illegal read, and add the edges of one alternative.
- *       If they close a cycle of known edges, the other alternative becomes known. This is the pruning of Cobra (Tan et
- *       al., OSDI 2020) and PolySI (Huang et al., VLDB 2023).
- *   <li>Turn every cycle into a clause. If neither alternative fits, ask the SAT solver for a new assignment. If there
- *       is none, there is no version order.
+ *   <li>Create a variable for each pair of versions involved in an illegal read, and add the edges for one of the two
+ *       orders of that pair. If those edges close a cycle with known edges, the opposite order becomes known. This is
+ *       the pruning of Cobra (Tan et al., OSDI 2020) and PolySI (Huang et al., VLDB 2023).
+ *   <li>Turn every cycle into a clause. If both orders of a pair close a cycle, ask the SAT solver for a new
+ *       assignment. If the clauses are unsatisfiable, there is no version order.
  * </ol>
  */
 final class Polygraph {
@@ -145,7 +145,10 @@ final class Polygraph {
         return all;
     }
 
-    /** Guesses that writers commit as they complete, and that read-only transactions run as early as they can. */
+    /**
+     * Returns the initial order of the vertices. It guesses that writers commit in completion order, and that read-only
+     * transactions run as early as they can.
+     */
     private int[] guess() {
         int[] deadline = new int[firstInvocation + (level.order() == Order.REALTIME ? count : 0)];
         Arrays.fill(deadline, Integer.MAX_VALUE);
@@ -163,7 +166,9 @@ final class Polygraph {
                 graph.graph(), deadline, v -> v >= firstInvocation || accesses.readOnly(v % count), meter);
     }
 
-    /** Returns the vertex at which a transaction reads. It commits at the vertex with its own number. */
+    /**
+     * Returns the vertex at which a transaction starts and reads. Its commit vertex is the transaction's own number.
+     */
     int start(int transaction) {
         return level.rule() == Rule.SNAPSHOT ? count + transaction : transaction;
     }
@@ -185,7 +190,10 @@ final class Polygraph {
         };
     }
 
-    /** Returns the literal for "version {@code earlier} precedes {@code later}". A new one is tried in that order. */
+    /**
+     * Returns the literal for "version {@code earlier} precedes version {@code later}". If the pair has no variable
+     * yet, creates one and tries that order first.
+     */
     int literal(int earlier, int later) {
         int low = Math.min(earlier, later);
         int high = Math.max(earlier, later);
@@ -279,7 +287,10 @@ final class Polygraph {
         return edge.literal() == 0 || pruned.get(Math.abs(edge.literal()));
     }
 
-    /** Rules out a cycle that the current order has, but that is not a cycle of this graph. */
+    /**
+     * Forbids a cycle that {@link Replay} found. Such a cycle includes an anti-dependency that this graph does not
+     * store, so adding edges cannot detect it.
+     */
     void reject(Conflict conflict) {
         learn(conflict);
         needsSolver = true;

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Infers version orders and dependencies for registers. Without assumptions, all that is known is that the initial
- * value precedes every write. Each {@link VersionSource} adds more, provided that the combined version order stays
- * acyclic. Otherwise the source is dropped and {@code cyclic-versions} is reported (K. Kingsbury, P. Alvaro, "Elle",
- * VLDB 2020, section 4.3). Indeterminate writes are included.
+ * value precedes every write. Each {@link VersionSource} (an assumption such as linearizable keys) orders more
+ * versions, provided that the combined version order stays acyclic. Otherwise the assumption is dropped and
+ * {@code cyclic-versions} is reported (K. Kingsbury, P. Alvaro, "Elle", VLDB 2020, section 4.3). Indeterminate writes
+ * are included.
  */
 final class RegisterAnalysis {
     private final TransactionTable transactions;
@@ -117,7 +118,9 @@ final class RegisterAnalysis {
         return known[keyNumber];
     }
 
-    /** Returns the pairs of writers that the assumptions order. */
+    /**
+     * Returns the pairs of writers whose order follows from the version-order assumptions, such as linearizable keys.
+     */
     List<Observations.Chain> chains() {
         List<Observations.Chain> chains = new ArrayList<>();
         String basis = "assuming "
@@ -149,7 +152,7 @@ final class RegisterAnalysis {
         return key;
     }
 
-    /** Returns the assumptions that were applied. */
+    /** Returns the version-order assumptions that were applied: those requested, except any that caused a cycle. */
     List<VersionSource> sources() {
         return sources;
     }
@@ -199,8 +202,8 @@ final class RegisterAnalysis {
     }
 
     /**
-     * Returns a transaction that read a different unwritten value of the key, or {@link RegisterKey#NONE}. At most one
-     * of the two values can be the initial one.
+     * Returns a transaction that read an unwritten value of the key other than {@code version}, or
+     * {@link RegisterKey#NONE}. At most one of the two unwritten values can be the initial value.
      */
     private int otherState(int version) {
         for (int i = key.from(); i < key.to(); i++) {
@@ -242,7 +245,7 @@ final class RegisterAnalysis {
         edges.addAntiDependencies(initialReaders, writers, options.directEdges());
     }
 
-    /** Reports lost updates, and returns whether one of them is based on the initial version. */
+    /** Reports lost updates, and returns whether the transactions of one of them read the key's initial version. */
     private boolean lostUpdates(int keyNumber) {
         int[] firstUpdater = new int[0];
         for (int access = 0; access < key.accesses; access++) {

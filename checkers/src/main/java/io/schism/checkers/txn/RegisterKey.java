@@ -27,7 +27,7 @@ final class RegisterKey {
     int versions;
     /** The micro-operation that wrote each version, or {@link #NONE}. */
     int[] write = new int[64];
-    /** Whether the transaction that wrote the version overwrote it itself. */
+    /** For each version, whether the transaction that wrote it later overwrote it. */
     boolean[] intermediate = new boolean[64];
     /** The value code of each version. */
     long[] code = new long[64];
@@ -177,7 +177,8 @@ final class RegisterKey {
     }
 
     /**
-     * Returns whether an access can order versions: its transaction committed, or is indeterminate and wrote the key.
+     * Returns whether an access provides information about the version order: its transaction committed, or is
+     * indeterminate and wrote the key.
      */
     boolean ordersVersions(int access) {
         return transactions.ok(transaction[access])

@@ -14,13 +14,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Executes transactions in the current order of a {@link Polygraph} and reports to it what the isolation level forbids.
- * A history is valid only after a replay without violations. Not thread-safe.
+ * Executes the transactions in the current topological order of a {@link Polygraph}, and reports each read or write
+ * that the isolation level forbids back to the polygraph. A history is valid only after a replay without violations.
+ * Not thread-safe.
  */
 final class Replay {
     private static final int NONE = Accesses.NONE;
 
-    /** An edge of a forbidden cycle that holds if the version {@code subject} precedes {@code later}, if given. */
+    /**
+     * An edge of a forbidden cycle. The edge exists only if the version {@code subject} precedes the version
+     * {@code later}, or always if {@code later} is {@code NONE}.
+     */
     private record Step(Kind kind, int from, int to, int subject, int later) {}
 
     private final Polygraph polygraph;
@@ -53,7 +57,10 @@ final class Replay {
         next = new int[accesses.versions()];
     }
 
-    /** Returns whether the current order is legal. If not, adds constraints to the polygraph, which may reorder it. */
+    /**
+     * Returns whether the current transaction order is legal. If it is not, adds constraints to the polygraph, which
+     * may change the order.
+     */
     boolean isLegal() {
         meter.checkTime();
         undecided.clear();
@@ -121,7 +128,10 @@ final class Replay {
         return accesses.initial(version) ? -1 : order.position(accesses.writer(version));
     }
 
-    /** Searches the transactions that the reader observed for one that overwrote the version that it read. */
+    /**
+     * Searches the transactions that are visible to the reader for one that overwrote the version that {@code read}
+     * returned, and records the resulting cycle.
+     */
     private void findMissedWrite(int reader, int read) {
         int stale = accesses.returned(read);
         int horizon = committedAt(next[stale]);

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One strongly connected component, renumbered from 0: first the transactions in invocation order, then the hubs.
- * Parallel dependencies are merged into one edge with a bit set of kinds.
+ * One strongly connected component of a {@link DependencyGraph}, renumbered from 0: first the transactions in
+ * invocation order, then the hubs (auxiliary vertices). Parallel dependencies are merged into one edge with a bit set
+ * of kinds.
  *
  * <p>The process or real-time order is stored as rows of transactions: one row per process, or a single row for real
  * time. The successors of a transaction are the rest of its row, starting at {@link #firstSuccessor}.
@@ -242,8 +243,8 @@ final class Subgraph {
         }
 
         /**
-         * Returns whether an edge is only an anti-dependency. If it is also a ww or wr edge, its cycle belongs to a
-         * more severe class and is found by that search.
+         * Returns whether an edge is only an anti-dependency. If the edge is also a ww or wr dependency, a cycle
+         * through it belongs to a more severe anomaly class and is found by the search for that class.
          */
         static boolean antiDependency(int kinds) {
             return (kinds & DependencyGraph.RW) != 0 && (kinds & (DependencyGraph.WW | DependencyGraph.WR)) == 0;

@@ -9,9 +9,10 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directed acyclic graph that keeps a topological order while edges are added and removed. An edge against the order
- * moves only vertices between its two ends (Marchetti-Spaccamela, Nanni and Rohnert, "Maintaining a Topological Order
- * under Edge Insertions", 1996). Edges are numbered from 0 as they are added. Not thread-safe.
+ * A directed acyclic graph that keeps a topological order while edges are added and removed. Adding an edge that points
+ * backward in the order moves only the vertices between its two ends (Marchetti-Spaccamela, Nanni and Rohnert,
+ * "Maintaining a Topological Order under Edge Insertions", 1996). Edges are numbered from 0 as they are added. Not
+ * thread-safe.
  */
 final class TopologicalOrder {
     private static final int NONE = -1;
@@ -44,10 +45,10 @@ final class TopologicalOrder {
     }
 
     /**
-     * Sorts vertices by deadline as far as the edges allow. A vertex inherits the earliest deadline of its descendants.
-     * Vertices on or behind a cycle come last.
+     * Returns a topological order that sorts the vertices by ascending deadline as far as the edges allow. A vertex
+     * inherits the earliest deadline of its descendants. Vertices on a cycle or reachable from one come last.
      *
-     * @param deadline one for each vertex, not negative; overwritten
+     * @param deadline a non-negative sort key for each vertex; this method modifies the array
      * @param eager the vertices that come as early as their predecessors allow
      */
     static int[] guess(DependencyGraph graph, int[] deadline, IntPredicate eager, BudgetMeter meter) {
@@ -99,7 +100,7 @@ final class TopologicalOrder {
     /**
      * Adds an edge between two different vertices unless it closes a cycle.
      *
-     * @param certain the edges that the cycle should prefer
+     * @param certain matches the edges that hold unconditionally, which the returned path prefers
      * @return null if the edge was added, otherwise the edges of a path from {@code target} to {@code source}
      */
     int @Nullable [] add(int source, int target, IntPredicate certain) {
@@ -125,7 +126,10 @@ final class TopologicalOrder {
         return null;
     }
 
-    /** Visits the ancestors of {@code source} that do not precede {@code target}, along the fewest uncertain edges. */
+    /**
+     * Returns whether a path leads from {@code target} to {@code source}. Searches backward from {@code source}, marks
+     * the vertices it visits, and uses as few edges as possible that do not match {@code certain}.
+     */
     private boolean reachesBack(int source, int target, IntPredicate certain) {
         search++;
         Deque<Integer> open = new ArrayDeque<>();

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link TransactionTable} in a single pass over the operations' values, which dominates the checking time.
+ * Builds a {@link TransactionTable} from a history. Traversing the operations' values dominates the checking time, so
+ * this takes a single pass.
  */
 final class TransactionReader {
     private static final int[] NO_KEYS = {};

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param completion the index of each transaction's completion, or {@link History#NONE}
  * @param process the process of each transaction
  * @param outcome {@link #OK}, {@link #INFO} or {@link #FAIL} for each transaction
- * @param after the first transaction invoked after each one completed {@code ok}; {@code count} if there is none or the
- *     outcome is not {@code ok}
+ * @param after for each transaction, the first transaction invoked after it completed {@code ok}; {@code count} if
+ *     there is none or its outcome is not {@code ok}
  * @param first the first micro-operation of each transaction
  * @param end the exclusive end of each transaction's micro-operations
  * @param owner the transaction of each micro-operation

@@ -21,9 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why some transactions have no version order: cases that cover all orders, each with its cycle. */
+/**
+ * Explains why no version order of some transactions satisfies an isolation level. The explanation lists cases that
+ * together cover all orders, each with the forbidden cycle that it leads to.
+ */
 final class VersionOrderEvidence {
-    /** A longer proof cannot be checked by hand, so only its transactions are given. */
+    /**
+     * The maximum number of cases in a proof. A longer proof cannot be checked by hand, so only its transactions are
+     * listed.
+     */
     private static final int MAX_LINES = 100;
 
     private static final int CASES_IN_SUMMARY = 3;
@@ -83,7 +89,10 @@ final class VersionOrderEvidence {
                 VersionOrderSearch.ANOMALY, summary, text.toString(), formatter.operations(all), details, null);
     }
 
-    /** Returns one line for each case, or nothing if there are too many or the budget ends. */
+    /**
+     * Returns one line for each case of the proof, or an empty list if there are too many cases or the budget is
+     * exhausted.
+     */
     private List<String> cases(BudgetMeter meter) {
         try {
             List<Conflict> proof = new ArrayList<>();
@@ -114,7 +123,7 @@ final class VersionOrderEvidence {
         return clauses.solve();
     }
 
-    /** Returns the literals of a conflict that can be false. An initial version always comes first. */
+    /** Returns the literals of a conflict, except those that order an initial version first, which always hold. */
     private static int[] assumptions(Conflict conflict, Polygraph polygraph) {
         return Arrays.stream(conflict.literals())
                 .filter(literal -> !polygraph.accesses().initial(polygraph.earlier(literal)))

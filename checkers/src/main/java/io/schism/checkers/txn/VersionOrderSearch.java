@@ -11,12 +11,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Searches for a version order and, if there is none, for a minimal set of transactions that has none. */
+/**
+ * Searches for a version order that satisfies each isolation level. If none exists, shrinks the history to a small set
+ * of transactions that still has no valid version order.
+ */
 final class VersionOrderSearch {
     /** The anomaly of a history in which every version order has a forbidden cycle. */
     static final String ANOMALY = "no-version-order";
 
-    /** The share of the remaining time that each step after the verdict may use. */
+    /**
+     * The fraction of the remaining time that each step of building the evidence may use. The verdict is already known
+     * by then.
+     */
     private static final double SHARE = 0.5;
 
     private static final double SHARE_OF_SHORTCUT = 0.15;
@@ -40,9 +46,10 @@ final class VersionOrderSearch {
     }
 
     /**
-     * Returns empty if every level has a version order.
+     * Returns the proof that no version order satisfies one of the isolation levels, or empty if each level is
+     * satisfied by some version order.
      *
-     * @throws BudgetExceededException if the budget ends before that is decided
+     * @throws BudgetExceededException if the budget is exhausted first
      */
     Optional<Refutation> refute(BudgetMeter meter) {
         if (levels.isEmpty()) {
@@ -60,8 +67,8 @@ final class VersionOrderSearch {
     }
 
     /**
-     * Tries the stronger levels that respect real time or sessions. Their extra edges leave few choices, so they are
-     * quick to decide, and many systems satisfy one of them.
+     * Returns whether a version order satisfies a stronger level that also respects real-time or process order. The
+     * extra edges of such levels leave few choices, so they are quick to decide, and many systems satisfy one of them.
      */
     private static boolean hasStrongerOrder(Observations observed, IsolationLevel level, BudgetMeter meter) {
         for (IsolationLevel stronger : IsolationLevel.values()) {
@@ -73,7 +80,7 @@ final class VersionOrderSearch {
                     return true;
                 }
             } catch (BudgetExceededException e) {
-                // The level itself is still to be tried.
+                // This shortcut is optional; the caller still checks the requested level.
             }
         }
         return false;
@@ -83,7 +90,10 @@ final class VersionOrderSearch {
         return new Polygraph(observed, level, meter, null).solve();
     }
 
-    /** Removes ever smaller runs of transactions while the rest still has no version order. */
+    /**
+     * Removes transactions in decreasing chunks, as long as the remaining transactions still have no valid version
+     * order.
+     */
     private static Observations shrink(Observations observed, IsolationLevel level, BudgetMeter meter) {
         Observations core = observed;
         try {
@@ -97,14 +107,14 @@ final class VersionOrderSearch {
                                     Arrays.stream(members, 0, Math.max(0, end - size)),
                                     Arrays.stream(members, end, members.length))
                             .toArray());
-                    // A share has its own memory account, so the attempts do not add up.
+                    // Each attempt gets a new meter, so that the memory of earlier attempts does not count against it.
                     if (!hasOrder(rest, level, meter.share(1))) {
                         core = rest;
                     }
                 }
             }
         } catch (BudgetExceededException e) {
-            // The verdict stands; only the evidence is larger.
+            // The verdict is unaffected; the counterexample is just not minimal.
         }
         return core;
     }

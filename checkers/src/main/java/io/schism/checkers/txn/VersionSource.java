@@ -93,7 +93,8 @@ enum VersionSource {
     },
 
     /**
-     * A transaction invoked after another has completed observes that transaction's version of a key, or a later one.
+     * If transaction B is invoked after transaction A has completed, B observes A's version of a key or a later
+     * version.
      */
     LINEARIZABLE("linearizable-keys") {
         @Override
@@ -187,7 +188,7 @@ enum VersionSource {
             return collector.edges();
         }
 
-        /** Collects pairs, keeping the first witnesses of each. */
+        /** Collects version pairs. If a pair is added twice, keeps the transactions that established it first. */
         static final class Collector {
             private long[] pairs = new long[16];
             private long[] witnesses = new long[16];

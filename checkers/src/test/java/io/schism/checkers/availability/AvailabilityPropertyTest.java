@@ -91,7 +91,8 @@ class AvailabilityPropertyTest {
     }
 
     /**
-     * Counts the milliseconds between two successes. An excluded millisecond ends a gap, and an idle one is skipped.
+     * Returns the longest gap between two successes of {@code f}, counting millisecond by millisecond. A millisecond
+     * that matches {@code isExcluded} ends a gap, and an idle millisecond is not counted.
      */
     private static long longest(History history, String f, LongPredicate isExcluded, LongPredicate acceptsGapEnd) {
         Set<Long> successes = successes(history, f);
@@ -123,7 +124,10 @@ class AvailabilityPropertyTest {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the milliseconds of each second or more in which no {@code f} was open and the other kind succeeded. */
+    /**
+     * Returns the milliseconds of every period of at least one second in which no call of {@code f} was pending while
+     * the other function (read or write) succeeded.
+     */
     private static Set<Long> notInvoked(History history, String f) {
         List<Operation> clients = clients(history);
         List<Operation> sameKind =

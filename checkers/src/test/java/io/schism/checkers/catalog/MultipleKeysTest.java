@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys in the sense of {@code jepsen.independent} are separate objects, even if their rows have the same names. */
+/**
+ * Verifies that each operation key (as in {@code jepsen.independent}) is a separate object, even if the transactions on
+ * different keys use the same register or account names.
+ */
 class MultipleKeysTest {
     /** Checks a history that writes and reads on key a, then reads on key b. */
     private static CheckResult check(String name, String write, String read, String readOnOther) {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies every statement of the convergence checkers against the adds and reads of random histories. */
+/** Verifies on random histories that every message of the convergence checkers is true of the adds and reads. */
 class ClaimsTest {
     private static final String SUMS =
             "the acknowledged adds total (\\d+)(?:, and with (\\d+) indeterminate adds? the sum can be"
@@ -147,7 +147,10 @@ class ClaimsTest {
         return sums;
     }
 
-    /** Returns whether the sums in a message are correct. They start at the given regex group. */
+    /**
+     * Returns whether the numbers that a message states about the adds are correct. {@code group} is the regex group of
+     * the first number.
+     */
     private static boolean sumsAreCorrect(CallHistory history, Matcher match, int group) {
         TreeSet<Long> sums = new TreeSet<>(sums(history));
         long unknown =

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Generates the long benchmark histories that the scripts do not provide. Deterministic, with fixed seeds. */
+/**
+ * Generates the long histories that {@link LinearizabilityBenchmark} does not read from files. Deterministic, with
+ * fixed seeds.
+ */
 final class BenchmarkHistories {
     private final List<Operation> operations = new ArrayList<>();
     private final Random random;
@@ -83,8 +86,8 @@ final class BenchmarkHistories {
     }
 
     /**
-     * Generates sequential writes by one process while 20 other writes never return. Every 700 writes, one of those
-     * takes effect.
+     * Generates sequential writes by one process while 20 other writes never return. After every 700 sequential writes,
+     * one of the pending writes takes effect.
      */
     static History writesWithPendingCalls(int puts, boolean versioned) {
         BenchmarkHistories generator = new BenchmarkHistories(32);

@@ -270,7 +270,8 @@ class EvidenceTest {
     }
 
     /**
-     * Returns the predicate of each message. {@code upTo} is the prefix that ends at the failing index {@code then}.
+     * Returns a verifier for every form of violation message. {@code upTo} is the prefix of the history that ends at
+     * {@code failingIndex}.
      */
     private static MessageVerifier messageVerifier(
             String model, History upTo, long failingIndex, ReferenceModel start) {
@@ -588,7 +589,7 @@ class EvidenceTest {
         return !after.contains(value);
     }
 
-    /** Formats a state as the messages do. */
+    /** Formats a state as the checker's violation messages do. */
     private static String shown(ReferenceModel state) {
         if (state instanceof ReferenceModel.Cell cell) {
             return cell.value() instanceof String text ? '"' + text + '"' : String.valueOf(cell.value());

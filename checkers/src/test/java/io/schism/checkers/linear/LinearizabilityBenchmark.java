@@ -31,7 +31,7 @@ public final class LinearizabilityBenchmark {
 
     private LinearizabilityBenchmark() {}
 
-    /** A table row: the histories to check and the target time. */
+    /** A row of the benchmark table: the histories to check, and the time that checking them should take. */
     private record Row(String name, String target, Linearizable checker, List<History> histories, int threads) {}
 
     public static void main(String[] arguments) throws IOException {

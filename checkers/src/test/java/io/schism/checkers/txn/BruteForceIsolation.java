@@ -103,7 +103,10 @@ final class BruteForceIsolation {
         return model.startsWith("monotonic") ? sees == 0 && explainsWithGrowingView(txn, 0, 0) : readsMatch(txn, sees);
     }
 
-    /** Lets each micro-operation see more transactions than the one before it. */
+    /**
+     * Returns whether the transaction's reads are legal if each micro-operation sees at least the transactions that the
+     * previous one saw.
+     */
     private boolean explainsWithGrowingView(Txn txn, int index, int sees) {
         if (index == txn.mops().size()) {
             return true;
@@ -135,7 +138,7 @@ final class BruteForceIsolation {
             apply(mop, committed);
             List<Object> values = state.getOrDefault(mop.get(1), List.of());
             Object expected = lists ? values : values.isEmpty() ? null : values.get(values.size() - 1);
-            // As in Elle, a list is a version of its key: a prefix of all appends.
+            // As in Elle, a list that is read must be a prefix of all appends to its key.
             boolean isVersion = !lists
                     || committed
                             .getOrDefault(mop.get(1), List.of())

@@ -102,7 +102,9 @@ class ElleCorpusTest {
                 .isEqualTo(new TreeSet<Object>((List<?>) Objects.requireNonNull(expectedNot)));
     }
 
-    /** Handles Elle's tests of a single rule, which record only whether that anomaly is present. */
+    /**
+     * Runs a corpus entry from one of Elle's single-anomaly tests, which records only whether that anomaly is present.
+     */
     private static void cases(Row row, History history) {
         String rule = String.valueOf(row.check().get("cases"));
         IsolationOptions options = IsolationOptions.builder().build();

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the models that each anomaly violates with Elle's ({@code consistency_model_test.clj} and the corpus). */
+/**
+ * Verifies that each anomaly violates the same consistency models as in Elle ({@code consistency_model_test.clj} and
+ * Elle's recorded results).
+ */
 class LatticeTest {
     @ParameterizedTest
     @CsvSource({

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks the explanation of {@code no-version-order} as a person would: every fact is true, the facts of each case form
- * a cycle, and the cases cover every order.
+ * Verifies the explanation of a {@code no-version-order} anomaly as a reader would: every stated fact is true of the
+ * history, the facts of each case form a cycle, and the cases cover every order of the writes.
  */
 final class ProofChecker {
     private record Before(String first, String key, String second) {

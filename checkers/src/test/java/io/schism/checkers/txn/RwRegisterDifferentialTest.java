@@ -113,7 +113,8 @@ class RwRegisterDifferentialTest {
     @ParameterizedTest
     @ValueSource(ints = {0, WFR | LINEARIZABLE})
     void evidenceAloneReproducesAnomaly(int assumptions) {
-        // The evidence may omit the writer of a value, which must not be mistaken for the initial value.
+        // The evidence may omit the writer of a value. Assume that keys start unset, so that the checker does not
+        // mistake such a value for the initial value.
         RwRegister alone = new RwRegister(
                 options(Order.REALTIME, assumptions).emptyAtStart(true).build());
         for (long seed = 0; seed < HISTORIES / 4; seed++) {

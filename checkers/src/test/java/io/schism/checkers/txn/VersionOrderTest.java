@@ -22,7 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A history is valid only if it has a version order. */
+/**
+ * Verifies that a transactional history is reported valid only if some version order satisfies the consistency model.
+ */
 class VersionOrderTest {
     private static final int HISTORIES = 600;
 
@@ -117,7 +119,7 @@ class VersionOrderTest {
 
     @Test
     void solverContinuesAcrossSlices() {
-        // Eight pigeons in seven holes need more conflicts than one slice allows.
+        // Refuting eight pigeons in seven holes takes more conflicts than the solver may use between two budget checks.
         Clauses clauses = new Clauses(new BitSet(), BudgetMeter.start(Budget.ofDefaults()));
         for (int pigeon = 0; pigeon < 8; pigeon++) {
             int[] nowhere = new int[7];
