@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * but an imported history may lack it and is then left to the other checkers.
  *
  * @param recorded tests whether an operation has the required data
- * @param checker the checker to run if at least one operation does
+ * @param checker the checker to run if at least one operation has that data
  */
 public record ConditionalChecker(Predicate<Operation> recorded, Checker checker) implements Checker {
     @Override

@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every used key from every node after all faults are healed. Without these reads, data loss in a retired key
- * would go unnoticed. If there are too many keys, each is read from fewer nodes ({@link #MAX_READS}).
+ * Reads every used key from every node after all faults are healed. Without these reads, data loss in a key that the
+ * workload has stopped using would go unnoticed. If there are too many keys, each is read from fewer nodes
+ * ({@link #MAX_READS}).
  *
  * <p>As a checker, this class only reports coverage; other checkers verify the values. Its verdict is always valid, and
  * its reason names any keys that were not read. Immutable.
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class FinalReads implements Checker {
     /**
      * The maximum number of final reads, excluding retries. On two busy cores, three etcd nodes served 520 reads per
-     * second and five Ratis nodes served 157 (measured 2026-11-28), so this many take 8 s and 25 s. The harness ends
-     * the final phase after 30 s.
+     * second and five Ratis nodes served 157 (measured 2026-11-28), so this many reads take 8 s and 25 s respectively.
+     * The harness ends the final phase after 30 s.
      */
     public static final int MAX_READS = 4_000;
 
@@ -136,7 +137,7 @@ public final class FinalReads implements Checker {
         return CheckResult.of(name(), Verdict.VALID, reason, details);
     }
 
-    /** Returns the index after the last operation that is not a client read. The state is constant from there on. */
+    /** Returns the index after the last operation that is not a client read. The data cannot change from there on. */
     private int finalPhaseStart(History history) {
         int index = history.size();
         while (index > 0) {

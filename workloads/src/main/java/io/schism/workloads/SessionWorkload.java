@@ -52,15 +52,16 @@ public interface SessionWorkload extends Workload {
     }
 
     /**
-     * The documentation of a workload. Each text is Markdown without a final period.
+     * The documentation of a workload. Each text is Markdown without a final period. A <em>lesson</em> is a teaching
+     * workload whose client has a deliberate bug.
      *
      * @param clients what the clients do, phrased to follow the word "clients"
      * @param guarantee the guarantee that is checked
      * @param details how the workload works
-     * @param finds the bugs that it can detect
-     * @param misses the bugs that it cannot detect; empty for a lesson
-     * @param unsent common store requests that it never sends; empty for a lesson
-     * @param lesson whether the client has a deliberate bug, so that an invalid run says nothing about the system
+     * @param finds the bugs that the workload can detect
+     * @param misses the bugs that the workload cannot detect; empty for a lesson
+     * @param unsent common store requests that the workload never sends; empty for a lesson
+     * @param lesson whether the workload is a lesson, so that an invalid run says nothing about the system
      */
     record Description(
             String clients,

@@ -56,8 +56,8 @@ public interface Workload {
     }
 
     /**
-     * Returns whether the workload reads from one node what was just written on another, so that delaying a node's peer
-     * traffic exposes stale reads.
+     * Returns whether the workload reads a key on one node right after writing it on another. If so, delaying a node's
+     * peer traffic exposes stale reads.
      */
     default boolean probesForStaleReads() {
         return false;

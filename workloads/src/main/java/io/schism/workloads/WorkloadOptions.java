@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param rate the total operations per second, or 0 for no limit
  * @param timeLimit the duration of the main phase
  * @param seed the seed for all random choices
- * @param operationsPerKey the approximate number of operations before a key is retired
+ * @param operationsPerKey the approximate number of operations on a key before the workload moves on to a new key
  * @param leases whether the system supports leases, for workloads that use them optionally
  * @param transactions the shape of generated transactions
  * @param extras the optional features that the system supports

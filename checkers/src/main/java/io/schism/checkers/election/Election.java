@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * of an understandable consensus algorithm</i>, 2014, figure 3 and section 5.1).
  *
  * <p>Operations may have any name. Each {@code ok} completion with a value {@code {"term": n, "leader": name-or-null,
- * "node": reporting-node}} is an observation; {@code info} and {@code fail} completions are ignored. The first rule
- * skips observations without a leader, and the second skips those without a node. Each key is a separate election.
+ * "node": reporting-node}} is an observation; {@code info} and {@code fail} completions are ignored. The leader check
+ * skips observations without a leader, and the term check skips those without a node. Each key is a separate election.
  *
  * <p>The anomalies are {@code two-leaders} and {@code term-decreased}: a node reported a lower term than in a call that
  * had already completed. Runs in one pass and ignores the budget.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the reader assumes about one run, for {@link RecordedHistory}. Not thread-safe. */
+/** Collects the assumptions made while reading one run from a file, for {@link RecordedHistory}. Not thread-safe. */
 final class Assumptions {
     private final List<String> notes = new ArrayList<>();
     private @Nullable String ambiguity;

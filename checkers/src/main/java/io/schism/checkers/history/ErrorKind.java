@@ -81,8 +81,8 @@ public enum ErrorKind {
     }
 
     /**
-     * Classifies an error of a history without {@code errorKind}: one from another tool, or from a run directory older
-     * than format version 1. The strings here are part of those formats and must not be reworded.
+     * Infers the kind from the error text, for a history without {@code errorKind}: one from another tool, or from a
+     * run directory older than format version 1. The strings here are part of those formats and must not be reworded.
      */
     static ErrorKind infer(Operation.Type type, Object error) {
         String text = String.valueOf(error);

@@ -10,7 +10,7 @@ import java.util.Map;
 enum Format {
     JSON,
     EDN,
-    /** {@code history.txt}, or a log. */
+    /** Jepsen's {@code history.txt}, or a Jepsen log. */
     TEXT,
     /** JSON with the call and the return of an operation in one object. */
     ROWS,

@@ -9,12 +9,12 @@ import java.util.Map;
  *     left by a killed run; any other malformed input is still an error
  * @param independentTuples whether to split the value {@code [k v]} of a client operation into key and value, as in
  *     {@code jepsen.independent}
- * @param order the source of the order of operations
+ * @param order whether operations are ordered by line or by timestamp
  * @param renames new names of client operations and transaction steps, keyed by their names in the file
  */
 public record HistoryOptions(
         boolean tolerateTornEnd, boolean independentTuples, Order order, Map<String, String> renames) {
-    /** The source of the order of operations. */
+    /** Selects whether lines or timestamps determine the order of operations. */
     public enum Order {
         /** Uses line order, unless the timestamps clearly contradict it. */
         AUTO,
@@ -28,7 +28,10 @@ public record HistoryOptions(
         renames = Map.copyOf(renames);
     }
 
-    /** Returns the defaults: a torn end is an error, tuples stay values, {@link Order#AUTO}, no renames. */
+    /**
+     * Returns the defaults: an incomplete last line is an error, tuples are not split, the order is {@link Order#AUTO},
+     * and nothing is renamed.
+     */
     public static HistoryOptions ofDefaults() {
         return new HistoryOptions(false, false, Order.AUTO, Map.of());
     }
@@ -43,12 +46,12 @@ public record HistoryOptions(
         return new HistoryOptions(tolerateTornEnd, split, order, renames);
     }
 
-    /** Returns a copy with another source of order. */
+    /** Returns a copy with the given {@code order}. */
     public HistoryOptions withOrder(Order source) {
         return new HistoryOptions(tolerateTornEnd, independentTuples, source, renames);
     }
 
-    /** Returns a copy that renames operations, from each key to its value. */
+    /** Returns a copy with the given {@code renames}, which map old operation names to new ones. */
     public HistoryOptions withRenames(Map<String, String> names) {
         return new HistoryOptions(tolerateTornEnd, independentTuples, order, names);
     }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The fields are {@code index} (defaults to the operation's index in the file), {@code time} (defaults to -1),
  * {@code process} (a number, a name or {@code nemesis}; if absent, a completion must match one pending operation),
  * {@code type}, {@code f} (defaults to {@code txn} if the value is a list of {@code [f, key, value]}), {@code key},
- * {@code value} and {@code error}. Unknown fields are ignored. Assumptions are listed in the
- * {@linkplain RecordedHistory#notes notes}. Unparsable input causes a {@link MalformedHistoryException} with file, line
- * and column.
+ * {@code value}, {@code error}, {@code errorKind} and {@code node}. Unknown fields are ignored. Assumptions are listed
+ * in the {@linkplain RecordedHistory#notes notes}. Unparsable input causes a {@link MalformedHistoryException} with
+ * file, line and column.
  */
 public final class HistoryReader {
     private static final int BUFFER = 1 << 16;
@@ -265,7 +265,9 @@ public final class HistoryReader {
         /** Describes the torn last line that was dropped, if any. Valid once {@link #next} has returned null. */
         Optional<String> dropped();
 
-        /** Records the format's implications and the reader's assumptions. Call after {@link #next} returns null. */
+        /**
+         * Records what the format implies and what was assumed while reading. Call after {@link #next} returns null.
+         */
         default void describe(Assumptions assumptions) {}
     }
 }

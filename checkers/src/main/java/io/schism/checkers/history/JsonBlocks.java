@@ -76,7 +76,7 @@ final class JsonBlocks {
         }
     }
 
-    /** Fills the block with the next lines; false at the end. */
+    /** Fills the block with the next lines. Returns false at the end of the input. */
     private synchronized boolean next(Block block) throws IOException {
         int filled = partialLine.length;
         block.ensureCapacity(filled);

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reusable builder that collects the fields of one input line into an operation. A malformed field is an error only
- * if it is used; the value of a nemesis operation, for example, may be anything. Error messages have no location,
- * because the source adds it.
+ * if it is used; the value of a nemesis operation, for example, may be anything. Error messages have no file location,
+ * because the caller adds it.
  */
 final class OperationFields {
     private static final String TRANSACTION = "txn";
@@ -42,7 +42,7 @@ final class OperationFields {
         this.processes = processes;
     }
 
-    /** Returns the fractions of the timestamps that were read so far. */
+    /** Returns the collector that holds the fractional parts of the timestamps read so far. */
     Timestamps timestamps() {
         return timestamps;
     }
@@ -69,7 +69,7 @@ final class OperationFields {
      * Reads an operation.
      *
      * @param parser positioned at the start of the object; left at its end
-     * @param defaultIndex the default index; see {@link #operation}
+     * @param defaultIndex the index to use if the object has none
      */
     Operation read(JsonParser parser, OperationJson.Values values, long defaultIndex) throws IOException {
         clear();

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes an operation as a JSON object with the fields {@code index}, {@code time} (omitted if -1), {@code process}
- * (a number or {@code "nemesis"}), {@code type}, {@code f}, {@code value}, and, unless null, {@code key}, {@code error}
- * and {@code node}. The output round-trips through {@link HistoryReader}. Stateless.
+ * (a number or {@code "nemesis"}), {@code type}, {@code f}, {@code value}, and, unless null, {@code key},
+ * {@code error}, {@code errorKind} and {@code node}. The output round-trips through {@link HistoryReader}. Stateless.
  */
 public final class OperationJson {
     private static final JsonFactory JSON = new JsonFactory();

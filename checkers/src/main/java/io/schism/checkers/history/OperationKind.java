@@ -15,8 +15,8 @@ public enum OperationKind {
     WRITE,
     /**
      * Supports the workload without reading or writing data: a watch poll, a keep-alive, a compaction. A watch poll
-     * completes even when the cluster is down, and its duration is the poll interval, so bookkeeping counts neither as
-     * a success nor as throughput nor as a latency sample.
+     * completes even when the cluster is down, and its duration is the poll interval. These operations are therefore
+     * excluded from success counts, throughput and latency.
      */
     BOOKKEEPING;
 

@@ -30,7 +30,10 @@ final class PlumeSource implements OperationSource {
     private final Iterator<Operation> operations;
     private boolean writesInitial;
 
-    /** Identifies a transaction; {@code line} keeps aborted writes apart and is 0 otherwise. */
+    /**
+     * Identifies a transaction. Aborted writes all have transaction -1, so their {@code line} number distinguishes
+     * them; it is 0 for other steps.
+     */
     private record Id(Object session, Object transaction, long line) {}
 
     PlumeSource(String name, Reader in, Processes processes) throws IOException {

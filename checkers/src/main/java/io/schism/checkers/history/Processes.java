@@ -200,7 +200,7 @@ final class Processes {
 
     // ---- invocations
 
-    /** Synthesizes an invocation for each completion, as early as the order within its process allows. */
+    /** Synthesizes an invocation for each completion, directly after the previous completion of the same process. */
     private static List<Operation> invoked(List<Operation> completions) {
         Map<Integer, Deque<Operation>> remainingByProcess = new LinkedHashMap<>();
         for (Operation completion : completions) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * ignoring case and underscores, and the input fields may also appear directly in the row.
  *
  * <p>As in Porcupine, intervals are closed and the order of rows is irrelevant. Porcupine leaves the meaning of inputs
- * and outputs to the user's model, so an input that this class cannot interpret makes the history ambiguous.
+ * and outputs to the user's model, so an input that this class cannot interpret makes the verdict unknown.
  */
 final class RowSource implements OperationSource {
     private static final List<String> CALL =
@@ -185,7 +185,10 @@ final class RowSource implements OperationSource {
         return renames.getOrDefault(lower, lower);
     }
 
-    /** Looks for signs that the row means something other than what was assumed. */
+    /**
+     * Marks the history as ambiguous if a row's values do not fit its assumed operation code, or if its input has
+     * unknown fields.
+     */
     private void checkInput(
             int number,
             Object code,
@@ -194,7 +197,7 @@ final class RowSource implements OperationSource {
             @Nullable Object result,
             Map<String, @Nullable Object> remainingFields) {
         if (code instanceof Long && !renames.containsKey(code.toString()) && CODES.containsKey(code.toString())) {
-            // Clerks of MIT 6.5840 record the previous value as the output of an append, which is harmless.
+            // Clients in MIT 6.5840 record the previous value as the output of an append, which is harmless.
             boolean valuesMatch =
                     f.equals("get") ? isZero(argument) : !isZero(argument) || (isZero(result) && f.equals("put"));
             if (!valuesMatch) {

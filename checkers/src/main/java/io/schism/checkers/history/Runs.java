@@ -10,8 +10,9 @@ final class Runs {
     private Runs() {}
 
     /**
-     * Splits where the index restarts at 0, as in concatenated histories. Concatenated logs of the clients of one run
-     * restart too, but they share no process, so they stay together.
+     * Splits where the operation index restarts at 0, as in concatenated histories. The index also restarts in the
+     * concatenated per-client logs of a single run. Parts that share no process therefore stay together, unless
+     * {@code restartsAreRuns} is set.
      */
     static List<List<Operation>> split(List<Operation> operations, boolean restartsAreRuns) {
         if (operations.isEmpty() || operations.get(operations.size() - 1).index() == operations.size() - 1) {

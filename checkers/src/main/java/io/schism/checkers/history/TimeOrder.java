@@ -11,11 +11,11 @@ import java.util.Map;
 /**
  * Sorts operations by timestamp when the lines of a file are not in the order of events.
  *
- * <p>A recorder takes a timestamp and appends the line afterwards, so faithful histories have inversions: in Jepsen's,
- * an invocation can be stamped seconds before it is logged. Those keep their line order.
+ * <p>A recorder takes a timestamp and appends the line afterwards, so even correct histories have some timestamps out
+ * of order: Jepsen can stamp an invocation seconds before logging it. Such histories keep their line order.
  */
 final class TimeOrder {
-    /** The number of late invocations below which their share is not significant. */
+    /** The minimum number of invocations with out-of-order timestamps before their share counts against line order. */
     private static final int MIN_LATE_INVOCATIONS = 10;
 
     private TimeOrder() {}
@@ -65,14 +65,14 @@ final class TimeOrder {
     }
 
     /**
-     * Returns whether the timestamp matters. That of an indeterminate completion does not: it implies no order, and
-     * some recorders copy it from the invocation.
+     * Returns whether an operation's timestamp matters for sorting. The timestamp of an indeterminate completion does
+     * not: it implies no order, and some recorders copy it from the invocation.
      */
     private static boolean needsTime(Operation operation) {
         return operation.ofClient() && operation.type() != Operation.Type.INFO;
     }
 
-    /** Returns whether any timestamp is below an earlier one. */
+    /** Returns whether any timestamp is lower than one on an earlier line. */
     private static boolean hasInversion(List<Operation> operations) {
         long latest = -1;
         for (Operation operation : operations) {
@@ -85,7 +85,7 @@ final class TimeOrder {
         return false;
     }
 
-    /** Returns whether the inversions are too large or too frequent to be explained by logging delay. */
+    /** Returns whether timestamps are too far or too often out of order to be explained by logging delay. */
     private static boolean contradictsLineOrder(List<Operation> operations) {
         Map<Integer, Long> latestAtInvocation = new HashMap<>();
         long earliest = Long.MAX_VALUE;
@@ -124,7 +124,7 @@ final class TimeOrder {
         if (!completed) {
             return false; // Invocations alone imply no order.
         }
-        // Without any concurrency in the lines, both lines of an operation were written when it had completed.
+        // If no operations overlap in line order, the recorder wrote each invocation together with its completion.
         return (!concurrent && lateInvocations > 0)
                 || (lateInvocations >= MIN_LATE_INVOCATIONS && lateInvocations > invocations / 4)
                 || completionDelay > (latest - earliest) / 10;
@@ -156,7 +156,10 @@ final class TimeOrder {
         return sorted;
     }
 
-    /** Returns the sort keys. Faults and indeterminate completions stay behind the previous line of their process. */
+    /**
+     * Returns the time by which to sort each event. An event without a timestamp takes the time of the previous line,
+     * and an indeterminate completion never precedes its invocation.
+     */
     private static long[] times(Operation[] events) {
         long[] times = new long[events.length];
         Map<Integer, Operation> previous = new HashMap<>();
@@ -173,8 +176,9 @@ final class TimeOrder {
     }
 
     /**
-     * Keeps the order of a process that completes and invokes at the same instant. If two processes do so, any
-     * interleaving would invent a real-time order between them, so the second continues under a new number.
+     * Keeps a completion before the next invocation of the same process when their timestamps are equal. If two
+     * processes do this at the same instant, any interleaving would invent a real-time order between them, so the
+     * second process continues under a new number.
      */
     private static void markHandovers(Operation[] events, long[] times, Integer[] order, Tie[] ties) {
         int nextProcess =

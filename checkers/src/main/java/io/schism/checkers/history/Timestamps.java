@@ -49,7 +49,10 @@ final class Timestamps {
         return !fractions.isEmpty();
     }
 
-    /** Scales all timestamps in place if any has a fraction: as seconds, or as the next unit that does not overflow. */
+    /**
+     * Converts all timestamps to nanoseconds in place if any has a fraction. Assumes that they are in seconds or, if
+     * that would overflow, in the next smaller unit that fits.
+     */
     void scale(List<Operation> operations) {
         if (fractions.isEmpty()) {
             return;

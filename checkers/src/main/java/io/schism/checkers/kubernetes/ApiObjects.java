@@ -64,7 +64,7 @@ public final class ApiObjects implements Checker {
                 history.operations().stream().map(ApiObjects::toWatchFormat).toList());
         CheckResult watch = renamed(history, new Watch().check(watches, budget));
         CheckResult objects = new Pass(history, watches).run();
-        // A missed event explains a stale cache, so it comes first.
+        // If the watch check is not valid, list its result first, because a missed event explains a stale cache.
         boolean lists = watch.verdict() == Verdict.VALID;
         return CheckResult.compose(NAME, lists ? List.of(objects, watch) : List.of(watch, objects));
     }
@@ -352,7 +352,7 @@ public final class ApiObjects implements Checker {
             }
         }
 
-        /** Returns the invocation and completion of a list, reduced to these keys. */
+        /** Returns the invocation and completion of a list, keeping only the objects with the given keys. */
         private List<Operation> evidence(int index, Map<?, ?> value, Set<String> keys) {
             Operation whole = history.get(index);
             Map<String, @Nullable Object> part = new LinkedHashMap<>();

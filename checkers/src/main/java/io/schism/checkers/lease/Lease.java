@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>An operation may address a group of leases, numbered from 0, with one key each. The {@code grant} then gives their
- * count in {@code "leases"}, and {@code ok} completions list the exceptions: {@code {"gone": [3]}} for leases that were
- * not extended, and {@code {"missing": [3]}} for keys that were not found.
+ * count in {@code "leases"}, and {@code ok} completions list the leases that failed: {@code {"gone": [3]}} for those
+ * that were not extended, and {@code {"missing": [3]}} for those whose keys were not found.
  *
  * <p>The key must exist from the completion of an {@code ok} grant until one TTL after the <em>invocation</em> of that
  * grant or of an {@code ok} keep-alive. A revoke or another grant suspends this requirement from its invocation, and

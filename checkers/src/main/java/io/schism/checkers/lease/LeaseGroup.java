@@ -49,7 +49,7 @@ final class LeaseGroup {
             case "keep-alive" -> keepAlive(index, operation);
             case "revoke" -> keys.forEach(key -> key.revoke(index, operation));
             default -> {
-                // Lease checks the reads.
+                // Reads are checked by the Lease class.
             }
         }
     }

@@ -140,7 +140,7 @@ final class LeasedKey {
         }
     }
 
-    /** Returns whether the revocation was acknowledged before the call with this completion index was invoked. */
+    /** Returns whether a revoke was acknowledged before the invocation of the call that completes at this index. */
     boolean revokedBefore(int completion) {
         return revoked && lastRevoke < history.pairOf(completion);
     }

@@ -22,12 +22,15 @@ final class Terms {
         }
     }
 
-    /** Returns whether the store reached a revision in this term or an earlier one. Terms grow with revisions. */
+    /**
+     * Returns whether a response in this term reported this revision or a higher one, which proves that the revision
+     * was created in this term or earlier. Always true for term 0, which means that the store has no terms.
+     */
     boolean reached(long term, long revision) {
         return term == 0 || (revision > 0 && reached.getOrDefault(term, 0L) >= revision);
     }
 
-    /** Counts a keep-alive of revoked leases that a stale leader acknowledged. */
+    /** Counts a keep-alive that a stale leader acknowledged after the lease had been revoked. */
     void renewedByOldLeader() {
         renewedByOldLeaders++;
     }

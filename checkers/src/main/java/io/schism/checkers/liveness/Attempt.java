@@ -35,7 +35,7 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
     /** Operations that wait for another client by design, so that a timeout is no sign of an outage. */
     private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "follow", "changes");
 
-    /** Errors that describe the data. */
+    /** Errors that say that the requested data does not exist, and so show that the node is working. */
     private static final Set<ErrorKind> ABSENT = Set.of(ErrorKind.NOT_FOUND, ErrorKind.COMPACTED);
 
     /** Errors with which a reachable node rejects a request. */
@@ -96,7 +96,7 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         return invocation.time();
     }
 
-    /** Returns the operation's name; read-only transactions are a kind of their own. */
+    /** Returns the name under which progress is tracked: the operation's name, or {@code read-only txn}. */
     String kind() {
         return invocation.f().equals("txn") && OperationKind.of(invocation) == OperationKind.READ
                 ? "read-only txn"
@@ -151,7 +151,10 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         return BLOCKING.contains(invocation.f());
     }
 
-    /** Returns whether this is a plain read, write or transaction, which no state of the data can fail for long. */
+    /**
+     * Returns whether this is a plain read, write or transaction. Unlike a compare-and-set, such an operation should
+     * not keep failing because of the stored data.
+     */
     boolean basic() {
         String f = invocation.f();
         return f.equals("read") || f.equals("get") || f.equals("txn") || BLIND_WRITES.contains(f);

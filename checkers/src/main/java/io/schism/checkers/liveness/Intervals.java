@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 /** A union of half-open time intervals, in nanoseconds. Not thread-safe. */
 final class Intervals {
-    /** Disjoint intervals, from start to end. */
+    /** Maps the start of each interval to its end. The intervals are disjoint. */
     private final NavigableMap<Long, Long> ends = new TreeMap<>();
 
     void add(long from, long to) {

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  * reverse. A system that does nothing violates no safety property, so a history is {@code unknown} if
  *
  * <ul>
- *   <li>no read, no write, or no operation of a frequent kind succeeded;
+ *   <li>no read succeeded, no write succeeded, or a frequent kind of operation never succeeded;
  *   <li>a kind of operation stopped succeeding for the last 5 s or more (3 s if nodes rejected it, or if all
  *       operations stopped), or for more than half of the time; or
  *   <li>nothing succeeded after the first fault began.
  * </ul>
  *
  * <p>Time does not count while clients are idle, a fault is active, or the system recovers from one. A failed
- * precondition, as of a compare-and-set, counts as progress. A rare kind that never succeeded is a gap in coverage and
- * does not affect the verdict; the detail {@code neverSucceeded} lists such kinds. Reasons quote the most frequent
- * error. Immutable and thread-safe; ignores the budget.
+ * precondition, such as that of a compare-and-set, counts as progress. A rare kind of operation that never succeeded is
+ * a coverage gap and does not affect the verdict; the detail {@code neverSucceeded} lists such kinds. The reason for a
+ * verdict quotes the most frequent error. Immutable and thread-safe; ignores the budget.
  */
 public final class Liveness implements Checker {
     private static final String NAME = "liveness";
@@ -44,7 +44,10 @@ public final class Liveness implements Checker {
         this.guaranteed = guaranteed;
     }
 
-    /** Returns the checker that every run uses. It never reports a violation: an overloaded machine can stall too. */
+    /**
+     * Returns the checker that every run uses. It reports a stall as {@code unknown}, never as a violation, because an
+     * overloaded test machine can cause stalls too.
+     */
     public static Liveness ofRun() {
         return new Liveness(false);
     }
@@ -113,7 +116,10 @@ public final class Liveness implements Checker {
                 .collect(Collectors.joining(", ", "coverage gap: ", ""));
     }
 
-    /** Returns the sentence about kinds of operations that never succeeded, if a run's result has such a gap. */
+    /**
+     * Returns the message that lists the kinds of operations that never succeeded, if the liveness part of a run's
+     * result is valid and has such kinds.
+     */
     public static Optional<String> coverageGap(CheckResult run) {
         return run.parts().stream()
                 .filter(part -> part.checker().equals(NAME)

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the rule of {@link Liveness} to one history. Each finding is the reason for a verdict. Not thread-safe. */
+/**
+ * Applies the rules of {@link Liveness} to one history. A method that returns an optional string checks one rule, and
+ * returns a description of the problem if there is one. Not thread-safe.
+ */
 final class Progress {
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
@@ -25,13 +28,16 @@ final class Progress {
     /** Shorter stalls are ordinary latency. */
     private static final long MIN_STALL = Duration.ofSeconds(1).toNanos();
 
-    /** The limit for a stall of all operations, and for one in which nodes reject requests. */
+    /** How long all operations may stall, or nodes may keep rejecting one kind of operation, in nanoseconds. */
     private static final long LIMIT = Duration.ofSeconds(3).toNanos();
 
-    /** The limit for one kind of operation. It is higher because local reads succeed throughout an election. */
+    /**
+     * How long one kind of operation may stall, in nanoseconds. It exceeds {@link #LIMIT} because local reads keep
+     * succeeding while writes wait for an election.
+     */
     private static final long KIND_LIMIT = Duration.ofSeconds(5).toNanos();
 
-    /** Fewer consecutive errors can be chance. */
+    /** The minimum number of consecutive requests that no node served. Fewer can occur by chance. */
     private static final int MIN_ERRORS = 5;
 
     /**
@@ -39,7 +45,10 @@ final class Progress {
      */
     private static final int MIN_FAILURES = 50;
 
-    /** A kind is rare if it has less than this share of all attempts. */
+    /**
+     * A kind of operation is rare if it has less than this share of all attempts. Plain reads, writes and transactions
+     * are never rare.
+     */
     private static final double RARE = 0.05;
 
     private final List<Attempt> attempts;
@@ -47,7 +56,7 @@ final class Progress {
     private final boolean timed;
     private final History history;
 
-    // Built on first use: they need sorting, and a history in which everything succeeds never needs them.
+    // Both fields are built on first use: they require sorting, and are not needed if every operation succeeds.
     private @Nullable Timeline timeline;
     private @Nullable Intervals recovering;
 
@@ -80,14 +89,14 @@ final class Progress {
         return timed;
     }
 
-    /** Returns the kinds that never succeeded, each with its attempts. */
+    /** Returns the kinds of operations that never succeeded, each with its attempts. */
     Map<String, List<Attempt>> neverSucceeded() {
         Map<String, List<Attempt>> never = new TreeMap<>(byKind);
         never.values().removeIf(ofKind -> ofKind.stream().anyMatch(Attempt::ok));
         return never;
     }
 
-    /** Finds that no operation, no read, no write, or no operation of a frequent kind ever succeeded. */
+    /** Reports if no operation, no read, no write, or no operation of a frequent kind ever succeeded. */
     Optional<String> noSuccess() {
         if (attempts.isEmpty()) {
             return Optional.of("no operation was invoked, so nothing was checked");
@@ -101,7 +110,9 @@ final class Progress {
                         .map(kind -> neverSucceeded(kind.getKey(), kind.getValue())));
     }
 
-    /** Returns whether a kind was tried so often that its lack of a success is no chance. */
+    /**
+     * Returns whether a kind of operation failed too often, outside of faults and recovery, to be explained by chance.
+     */
     private boolean triedEnough(List<Attempt> ofKind) {
         List<Attempt> outsideRecovery = ofKind.stream()
                 .filter(attempt -> !recovering().contains(attempt.start()))
@@ -133,7 +144,7 @@ final class Progress {
         return "no " + what + " succeeded: " + Attempt.describeErrors(failures);
     }
 
-    /** Finds that the history has only writes that return nothing, so that losing all of them would go unnoticed. */
+    /** Reports if the history has only writes that return no data, so that losing all of them would go unnoticed. */
     Optional<String> nothingRead() {
         boolean blind = attempts.stream()
                 .allMatch(attempt -> attempt.basic()
@@ -147,7 +158,7 @@ final class Progress {
         return blind ? Optional.of("the history has no read, so lost writes would go unnoticed") : Optional.empty();
     }
 
-    /** Finds that nothing succeeded from the first fault on, so that the faults' effects were never observed. */
+    /** Reports if nothing succeeded after the first fault began, so that the faults' effects were never observed. */
     Optional<String> noSuccessSinceFirstFault() {
         OptionalLong fault = timeline().firstFault();
         if (fault.isEmpty() || timeline().nextSuccess(fault.getAsLong()) != Long.MAX_VALUE) {
@@ -162,7 +173,7 @@ final class Progress {
                         + Attempt.describeErrors(failures));
     }
 
-    /** Finds that all operations stalled until the end, or for most of the time. */
+    /** Reports if all operations stalled until the end of the history, or for most of the time. */
     Optional<String> totalStall() {
         Intervals excused = timeline().excused(Duration.ZERO, RECOVERY);
         List<Stall> stalls = totalStalls();
@@ -173,7 +184,7 @@ final class Progress {
                 .or(() -> mostOfTheTime("operation", stalls, excused, LIMIT));
     }
 
-    /** Finds a kind of operation that stalled until the end. */
+    /** Reports a kind of operation that stalled until the end of the history. */
     Optional<String> permanentStall() {
         return byKind.entrySet().stream()
                 .filter(kind -> timed && !rare(kind.getValue()))
@@ -184,7 +195,7 @@ final class Progress {
                 .findFirst();
     }
 
-    /** Finds a kind of operation that stalled for most of the time. */
+    /** Reports a kind of operation that stalled for most of the time. */
     Optional<String> mostlyStalled() {
         return stallsByKind().entrySet().stream()
                 .flatMap(kind -> mostOfTheTime(
@@ -196,7 +207,10 @@ final class Progress {
                 .findFirst();
     }
 
-    /** Returns the stalls that exceed the limit outside of faults and their grace periods, by what stalled. */
+    /**
+     * Returns the stalls that exceed the limit, not counting faults and the grace period after each. The map key is the
+     * kind of operation that stalled, or {@code operation} if all kinds did.
+     */
     Map<String, List<Stall>> stallsLongerThan(Duration limit, Duration grace) {
         Intervals excused = timeline().excused(Duration.ZERO, grace);
         Predicate<Stall> tooLong = stall -> stall.duration(excused) > limit.toNanos();
@@ -233,8 +247,9 @@ final class Progress {
     }
 
     /**
-     * Returns whether nodes kept rejecting requests between faults while they served others. Such nodes have recovered,
-     * so frequent faults do not hide an exhausted quota, for example.
+     * Returns whether nodes kept rejecting the stalled requests between faults while other requests succeeded. Those
+     * successes show that the cluster had recovered, so frequent faults cannot hide a problem such as an exhausted
+     * quota.
      */
     private boolean rejecting(Stall stall) {
         List<Attempt> rejected = stall.unexcused(timeline().excused(Duration.ZERO, Duration.ZERO)).stream()
@@ -253,7 +268,7 @@ final class Progress {
         return conclusive(stall.unexcused(recovering()));
     }
 
-    /** Returns whether so many unsuccessful attempts rule out chance. */
+    /** Returns whether there are enough unsuccessful attempts to rule out chance. */
     private static boolean conclusive(List<Attempt> failures) {
         List<Attempt> counted = failures.stream()
                 .filter(attempt -> !attempt.blocking() || attempt.rejected())

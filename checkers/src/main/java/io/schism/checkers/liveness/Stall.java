@@ -6,12 +6,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Consecutive attempts without progress. Times are in nanoseconds.
+ * A series of consecutive unsuccessful attempts. The predicate passed to {@link #in} defines success. Times are in
+ * nanoseconds.
  *
- * @param from the first of their invocations, but not before the last progress
- * @param to the last of their completions
- * @param failures the attempts; at least one
- * @param permanent whether no progress followed
+ * @param from the earliest invocation time of these attempts, or the completion time of the preceding successful
+ *     attempt if that is later
+ * @param to the completion time of the last of these attempts
+ * @param failures the unsuccessful attempts; at least one
+ * @param permanent whether no attempt succeeded afterwards
  */
 record Stall(long from, long to, List<Attempt> failures, boolean permanent) {
     /** Finds the stalls among attempts that are in order of completion. */
@@ -36,7 +38,7 @@ record Stall(long from, long to, List<Attempt> failures, boolean permanent) {
         return stalls;
     }
 
-    /** Returns the permanent stall, if there is one, without looking at the attempts before the last progress. */
+    /** Returns the stall that lasts until the end of the history, if any. Scans back only to the last success. */
     static Optional<Stall> atEndOf(List<Attempt> attempts, Predicate<Attempt> progress) {
         int last = attempts.size() - 1;
         while (last > 0 && !progress.test(attempts.get(last))) {
@@ -46,12 +48,12 @@ record Stall(long from, long to, List<Attempt> failures, boolean permanent) {
                 .findFirst();
     }
 
-    /** Returns the duration without the excused times. */
+    /** Returns the duration of this stall, excluding the intervals in which no progress is expected. */
     long duration(Intervals excused) {
         return excused.uncovered(from, to);
     }
 
-    /** Returns the attempts that were invoked during the stall, at a time that is not excused. */
+    /** Returns the attempts that were invoked during this stall, but outside the excused intervals. */
     List<Attempt> unexcused(Intervals excused) {
         return failures.stream()
                 .filter(attempt -> attempt.start() >= from && !excused.contains(attempt.start()))

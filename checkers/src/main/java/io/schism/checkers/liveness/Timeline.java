@@ -24,7 +24,10 @@ final class Timeline {
     private final long[] successes;
     private final long busy;
 
-    /** The span of nemesis operations that {@link FaultPeriod} cannot read; empty if there are none. */
+    /**
+     * The time span of nemesis operations in another tool's format, which {@link FaultPeriod} cannot parse. It is empty
+     * if there are none.
+     */
     private long foreignFrom = Long.MAX_VALUE;
 
     private long foreignTo;
@@ -56,7 +59,7 @@ final class Timeline {
         }
     }
 
-    /** Returns for how long clients sent requests. */
+    /** Returns the total time during which clients were sending requests, excluding idle periods. */
     long busy() {
         return busy;
     }
@@ -75,8 +78,8 @@ final class Timeline {
     /**
      * Returns the times at which no progress is expected: while clients are idle, during faults, and during recovery.
      *
-     * @param restart how long after a fault is healed to wait for the first success of any kind
-     * @param recovery how long recovery lasts after that
+     * @param restart the maximum time to wait, after a fault is healed, for the first success of any kind
+     * @param recovery the additional time allowed after that success, or after the wait ends
      */
     Intervals excused(Duration restart, Duration recovery) {
         Intervals excused = new Intervals();

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Cycle detection needs no graph. Each operation is one send or one poll, so every cycle of offset, read and
- * real-time edges either contains one of those two patterns, or consists only of sends, which harms no consumer. Polls
- * may lag, so a message that a poll did not return implies no order.
+ * real-time edges either contains the {@code G1c-realtime} pattern above, or consists only of sends, which harms no
+ * consumer. Polls may lag, so a message that a poll did not return implies no order.
  *
- * <p>The running time is proportional to the polled messages. Ignores the budget.
+ * <p>The running time is proportional to the number of polled messages. Ignores the budget.
  */
 public final class ReplicatedLog implements Checker {
     private static final String NAME = "log";

@@ -42,7 +42,7 @@ final class ChangeSources {
     /** Maps each invocation index to the highest revision observed before the request was sent. */
     private final long[] known;
 
-    /** Maps each invocation index to the index of the response that returned that revision. */
+    /** Maps each invocation index to the index of the response that returned the revision in {@link #known}. */
     private final int[] knownFrom;
 
     private long @Nullable [] firstWrites;
@@ -211,9 +211,10 @@ final class ChangeSources {
     private record Attempt(int index, StoreRequest request) {}
 
     /**
-     * Scans all write requests.
+     * Scans all write requests of the history.
      *
-     * @param writers receives, for each of its values, the indexes of the invocations that wrote that value
+     * @param writers has the unattributed values as keys; this method adds the indexes of the invocations that wrote
+     *     each value
      * @return the indeterminate requests whose changes cannot be identified by a value
      */
     private List<Attempt> attempts(Map<String, List<Integer>> writers) {
@@ -376,7 +377,7 @@ final class ChangeSources {
         return completion != History.NONE && history.get(completion).type() == Operation.Type.OK;
     }
 
-    /** Returns the lease if the changes delete exactly its keys, otherwise 0. */
+    /** Returns the ID of the lease whose keys these changes delete, all of them and no others; otherwise 0. */
     private long leaseThatEnded(long revision, List<Entry> changes) {
         Entry first = log.get(changes.get(0).key(), revision - 1);
         if (first == null || first.lease() == 0 || !changes.stream().allMatch(Entry::deleted)) {
@@ -389,7 +390,10 @@ final class ChangeSources {
         return deletedKeys.equals(all) ? first.lease() : 0;
     }
 
-    /** Matches each revision to a distinct attempt, using augmenting paths. An unmatched revision is a violation. */
+    /**
+     * Matches each revision to a distinct indeterminate request, by bipartite matching with augmenting paths. An
+     * unmatched revision is a violation.
+     */
     private void matchAttempts(Map<Long, List<Attempt>> candidates) {
         Map<Integer, Long> assignments = new HashMap<>();
         candidates.forEach((revision, possible) -> {
@@ -410,7 +414,7 @@ final class ChangeSources {
                 }
             }
         });
-        firstWriteAfter(0); // Compute this from the certain writers, before the merely possible ones are added.
+        firstWriteAfter(0); // Fill its cache now, so that it ignores the uncertain attributions added below.
         assignments.forEach((index, revision) -> writerByRevision[revision.intValue()] = index + 1);
     }
 

@@ -165,7 +165,10 @@ public record Entry(
         return events(events, List.of());
     }
 
-    /** Formats the events of one revision, each with the fields that distinguish it from its counterpart. */
+    /**
+     * Formats the events of one revision, each with the fields that distinguish it from the event at the same index in
+     * {@code others}.
+     */
     static String events(List<Entry> events, List<Entry> others) {
         StringJoiner text = new StringJoiner(" and ").setEmptyValue("no event");
         for (int i = 0; i < events.size(); i++) {
@@ -175,7 +178,10 @@ public record Entry(
         return text.toString();
     }
 
-    /** Formats key-value pairs, each with the fields that distinguish it from its counterpart. */
+    /**
+     * Formats key-value pairs, each with the fields that distinguish it from the entry at the same index in
+     * {@code others}.
+     */
     static String describeAll(List<Entry> entries, List<Entry> others) {
         return IntStream.range(0, entries.size())
                 .mapToObj(i -> entries.get(i).describe(i < others.size() ? others.get(i) : null))

@@ -50,7 +50,7 @@ public final class EtcdReport {
         }
     }
 
-    /** Returns whether a file that starts with this text belongs to a report. */
+    /** Returns whether a file that starts with this text belongs to an etcd robustness report. */
     public static boolean isReportFile(String head) {
         return head.matches(
                 "(?s)\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input\"\\s*:\\s*\\{\\s*\"Type"
@@ -85,7 +85,10 @@ public final class EtcdReport {
 
     // ---- the history
 
-    /** An operation and its time. At equal times invocations sort first, so that the calls count as concurrent. */
+    /**
+     * An operation and its time. At equal times, those marked {@code first} (request invocations) sort first, so that
+     * the calls count as concurrent.
+     */
     private record TimedOperation(long time, boolean first, Operation operation) {}
 
     private static final class TimedOperations {

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the responses after the end of the {@link ChangeLog}, where the state cannot be replayed: watches missed some
- * revisions, or a restore skipped them. It reports only what holds whatever happened in the gap:
+ * revisions, or a restore skipped them. It checks only rules that must hold no matter what happened in the gap:
  *
  * <ul>
- *   <li>a key is not older than a change that is known at or before the revision of the response;
- *   <li>a key's version and create_revision account for the last known change before it;
+ *   <li>a returned entry is not older than any known change of its key up to the revision of the response;
+ *   <li>an entry's version and create_revision are consistent with the previous known change of its key;
  *   <li>a key is not absent unless a delete or a lease can have removed it;
  *   <li>a watch delivers every acknowledged write in the revisions that it covers;
  *   <li>no two writes share a revision, no write appears at a second revision, and no failed write appears at all.
@@ -71,7 +71,10 @@ final class GapCheck {
 
     private final Set<List<Object>> reported = new HashSet<>();
 
-    /** A change of a key. The response at {@code source} proves it; {@code entry} is null in an acknowledgement. */
+    /**
+     * A change of a key, as shown by the response at history index {@code source}. The {@code entry} is null if that
+     * response only acknowledges a write.
+     */
     private record Change(
             String key,
             long revision,
@@ -79,7 +82,7 @@ final class GapCheck {
             @Nullable Entry entry,
             int source) {}
 
-    /** A successful call, or one step of a transaction, that completed at {@code index} and {@code revision}. */
+    /** A successful call, or one step of a transaction, with the history index and the revision of its response. */
     private record Step(int index, long revision, boolean changed, StoreRequest request, StoreResponse response) {
         /** Returns the revision whose state the step read. */
         long base() {
@@ -334,7 +337,10 @@ final class GapCheck {
         }
     }
 
-    /** Returns the last known change of a key up to a revision, preferably as its acknowledgement. */
+    /**
+     * Returns the last known change of a key up to a revision. If that change was both acknowledged and read, returns
+     * the acknowledgement.
+     */
     private @Nullable Change latest(String key, long revision) {
         Change written = floor(acknowledged, key, revision);
         Change seen = floor(observed, key, revision);

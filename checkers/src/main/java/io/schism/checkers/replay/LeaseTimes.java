@@ -44,7 +44,7 @@ final class LeaseTimes {
         clocksUnreliable |= operation.f().equals("clock");
     }
 
-    /** Records a grant or renewal that completed at this index of the history. */
+    /** Records a grant or keep-alive that completed at this history index. */
     void recordExtension(int index, Operation invocation, Operation completion, LeaseResponse response) {
         if (invocation.time() < 0) {
             clocksUnreliable = true;
@@ -78,13 +78,14 @@ final class LeaseTimes {
     }
 
     /**
-     * Returns the nanoseconds for which nothing can have extended a lease when a later grant was sent, if the lease
-     * must have expired in that time; otherwise 0.
+     * Checks whether a lease should have expired by the time a later grant, of another lease, was sent. If so, returns
+     * for how many nanoseconds nothing could have extended the lease; otherwise returns 0.
      *
      * <p>A new leader restarts the TTL of all leases, and etcd adds an election timeout, which is shorter than the TTL.
      * Therefore only time under a single leader and without faults counts. Stores that do not report the leader's term
      * are not checked.
      *
+     * @param sent the time at which the later grant was sent
      * @param leader the term in which the later grant was acknowledged
      * @param healed the time at which the last fault was healed
      */
@@ -99,7 +100,10 @@ final class LeaseTimes {
         return sent - since > 2 * ttl + Replay.LEASE_SLACK.toNanos() ? sent - since : 0;
     }
 
-    /** Returns the indexes of a lease's grant, and of its last renewal and its revocation before an index. */
+    /**
+     * Returns the history indexes of a lease's grant, last keep-alive and revocation. The keep-alive and the revocation
+     * are included only if they completed before index {@code before}.
+     */
     List<Integer> witnesses(long lease, int before) {
         List<Integer> indexes = new ArrayList<>();
         List<Extension> all = extensions.getOrDefault(lease, List.of());
@@ -115,7 +119,10 @@ final class LeaseTimes {
         return indexes;
     }
 
-    /** Returns the index of the grant or renewal that keeps a lease alive the longest; see {@link #early}. */
+    /**
+     * Returns the history index of the grant or keep-alive that guarantees the latest expiry, as a list of at most one
+     * element; see {@link #early}.
+     */
     List<Integer> binding(long lease, long revision, long observedAt) {
         return longest(lease, revision, observedAt).map(Extension::index).stream()
                 .toList();

@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A violation that is reported at the end of the check, when the request behind every change is known. It collects
- * what the evidence must show. Not thread-safe.
+ * A violation that is reported at the end of the check, when the request behind every change is known. The {@code with}
+ * methods select what its evidence will show. Not thread-safe.
  */
 final class PendingViolation {
-    /** The state of a larger range is shown only in part. */
+    /** The maximum number of keys whose state the evidence shows. */
     private static final int MAX_KEYS = 32;
 
     private final String title;
@@ -49,31 +49,31 @@ final class PendingViolation {
         return index;
     }
 
-    /** Shows the calls at these indexes. */
+    /** Adds the calls at these history indexes to the evidence. */
     PendingViolation withCalls(List<Integer> indexes) {
         calls.addAll(indexes);
         return this;
     }
 
-    /** Shows the response at this index that returned this revision. */
+    /** Adds the response at this history index to the evidence, as proof that it returned this revision. */
     PendingViolation withResponse(int completion, long returnedRevision) {
         responses.put(completion, returnedRevision);
         return this;
     }
 
-    /** Shows what the log has at this revision, and the request that caused it. */
+    /** Adds the events of this revision, and the request that caused them, to the evidence. */
     PendingViolation withRevision(long shown) {
         revisions.add(shown);
         return this;
     }
 
-    /** Shows the state of these keys at the revision of the violation. */
+    /** Adds the state of these keys at the revision of the violation to the evidence. */
     PendingViolation withState(List<KeyRange> keys) {
         ranges.addAll(keys);
         return this;
     }
 
-    /** Shows the grant, the last renewal and the revocation of this lease. */
+    /** Adds the grant, the last keep-alive and the revocation of this lease to the evidence. */
     PendingViolation withLease(long id) {
         lease = id;
         return this;

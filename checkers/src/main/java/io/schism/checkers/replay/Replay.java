@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Written values must be unique. After a gap in the log, responses are compared with each other ({@link GapCheck}),
- * and the verdict is invalid or unknown. The verdict is not valid either if a node did not deliver its events up to the
- * final revision. Time and memory are linear in the size of the history. Stateless.
+ * and the verdict is invalid or unknown. The verdict is also at best unknown if a node did not deliver its events up to
+ * the final revision. Time and memory are linear in the size of the history. Stateless.
  */
 public final class Replay implements Checker {
     /** The grace period: a lease is overdue only after twice its TTL plus this duration. */
@@ -180,8 +180,8 @@ public final class Replay implements Checker {
         }
 
         /**
-         * Checks that no key has an overdue lease at the time of a grant. A grant response is used because it carries
-         * both the revision and the leader's term.
+         * Checks that no key had outlived its lease when the grant that completed at this index was sent. A grant
+         * serves as the reference point because its response carries both the revision and the leader's term.
          */
         private void checkOverdueLeases(int index) {
             Operation sent = history.get(history.pairOf(index));
@@ -440,9 +440,9 @@ public final class Replay implements Checker {
         }
 
         /**
-         * Returns whether an older key still existed when a campaign returned. etcd reports the revision at which the
-         * campaign began, not the one at which it was won. The key therefore counts only if a write sent after the
-         * response was applied before the key's deletion.
+         * Returns whether an older candidate's key still existed when a campaign returned. etcd reports the revision at
+         * which the campaign began, not the one at which it was won. The key is therefore known to have existed only if
+         * a write sent after the campaign's response was applied before the key's deletion.
          */
         private boolean stillHeld(Entry waiting, int index, AcquireResponse response) {
             Entry deletion = log.nextChange(waiting.key(), response.revision());

@@ -26,7 +26,7 @@ final class ReportedLog {
     private final TreeMap<Long, Map<String, @Nullable String>> changes = new TreeMap<>();
 
     private final Map<Long, Map<String, Entry>> entries = new HashMap<>();
-    /** Maps each key and value to the lease of the put. */
+    /** Maps each pair of key and value to the lease of the put that wrote it. */
     private final Map<List<String>, Long> leases = new HashMap<>();
 
     private final Map<Long, Long> revocations = new HashMap<>();
@@ -170,7 +170,7 @@ final class ReportedLog {
         return watched + 1;
     }
 
-    /** Returns the changes from {@link #restFrom} up to the first gap. */
+    /** Returns the changes from {@link #restFrom} up to the first revision whose changes are unknown. */
     Optional<WatchResponse> rest() {
         List<Entry> rest = new ArrayList<>();
         long revision = watched;

@@ -479,7 +479,7 @@ public sealed interface StoreRequest {
      * Releases a lock ({@code unlock}) or leadership ({@code resign}).
      *
      * @param key the key that {@link Acquire} returned
-     * @param created the create_revision that it returned; only elections need it
+     * @param created the create_revision of that key; only elections need it
      */
     record Release(boolean election, String name, String key, long created, long lease) implements StoreRequest {
         @Override

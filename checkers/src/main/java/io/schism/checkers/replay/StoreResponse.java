@@ -181,10 +181,10 @@ public sealed interface StoreResponse {
      * The response to a lease grant or keep-alive.
      *
      * @param seconds the TTL in seconds, counted from when the request was sent
-     * @param term the leader's term, if a former leader may revoke the lease without knowing of a keep-alive
-     *     (etcd-io/etcd#15247); otherwise 0
-     * @param leader the leader's term, if a stale leader may acknowledge a keep-alive that has no effect
-     *     (etcd-io/etcd#18428); otherwise 0
+     * @param term the leader's term, set only for stores in which a former leader may revoke the lease without knowing
+     *     of a keep-alive (etcd-io/etcd#15247); otherwise 0
+     * @param leader also the leader's term, set only for stores in which a stale leader may acknowledge a keep-alive
+     *     that has no effect (etcd-io/etcd#18428); otherwise 0
      */
     record LeaseResponse(long revision, long lease, long seconds, long term, long leader) implements StoreResponse {
         /** Creates a response of a store in which a stale leader cannot acknowledge keep-alives. */

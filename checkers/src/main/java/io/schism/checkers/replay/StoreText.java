@@ -29,7 +29,7 @@ public final class StoreText {
     public static Optional<String> of(String f, @Nullable Object request, @Nullable Object response) {
         try {
             StoreRequest parsed = StoreRequest.of(f, request);
-            // Other workloads use the same function names. Their values have fields that a store would drop.
+            // Other workloads use the same function names, but their values do not round-trip through StoreRequest.
             if (!parsed.json().equals(request)) {
                 return Optional.empty();
             }

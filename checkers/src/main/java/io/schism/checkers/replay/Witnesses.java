@@ -37,7 +37,7 @@ final class Witnesses {
         return this;
     }
 
-    /** Adds the call that completed at this index; of a watch response, the events of this revision. */
+    /** Adds the call that completed at this index. If it is a watch response, the events of this revision are kept. */
     Witnesses call(int completion, long revision) {
         shown.computeIfAbsent(completion, each -> new HashSet<>()).add(revision);
         return call(completion);

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observations grouped by kind. The observations of each node are in time order.
+ * The {@link Observation}s of a run, grouped by kind. Those of each node are in time order.
  *
  * @param nodes all nodes that were queried
  * @param statuses the status responses, by node
  * @param hashes all state hashes
- * @param appliedRevisions the revision of each node after a log entry
+ * @param appliedRevisions the pairs of applied index and revision that nodes reported after the run
  * @param noResponses all queries that got no response
  * @param restores the restores of the whole cluster; responses during a restore are excluded
  */
@@ -71,7 +71,8 @@ record Observations(
     }
 
     /**
-     * Returns the number of cluster restores before an observation. Observations are comparable only if it is equal.
+     * Returns the number of cluster restores before an observation. Two observations are comparable only if they have
+     * the same number.
      */
     long restoresBefore(Observation observation) {
         return restores.before(observation.occasion().requestTime());

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code state-hashes}: all nodes have the same state at the same log index ({@code replicas-diverged}).
  * </ul>
  *
- * <p>Only the faults are read from the history. A part is unknown if responses are missing. Terms and leaders are
- * skipped, with a note, if nodes do not report them atomically. If a system reports only state hashes, only those are
- * checked. Observations are never compared across a snapshot restore, and those made during a restore are ignored. Runs
- * in one pass and ignores the budget.
+ * <p>Only the faults are read from the history. A part is unknown if responses are missing. The {@code terms} and
+ * {@code leaders} parts are skipped, with a note, if nodes do not report term and leadership atomically. If a system
+ * reports only state hashes, only those are checked. Observations are never compared across a snapshot restore, and
+ * those made during a restore are ignored. Runs in one pass and ignores the budget.
  */
 public final class ReplicaConsistency implements Checker {
     /** The name of this checker. */
@@ -163,8 +163,8 @@ public final class ReplicaConsistency implements Checker {
      *
      * <p>etcd reads the commit index before the applied index, so a single response can show an entry as applied but
      * not committed. The next response must show it as committed, unless the node restarted in between. A violation
-     * therefore needs three consecutive responses: a node that restarted twice would not have applied as many entries
-     * again.
+     * therefore needs three consecutive responses: to explain those, the node would have had to restart twice, and to
+     * reapply as many entries each time.
      */
     record Applied(Observations responses) {
         static final String NAME = "applied";

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks state machine safety (Ongaro and Ousterhout, 2014, figure 3): state hashes with the same revision and base are
- * equal, and all nodes have the same revision after the same log entry. A valid verdict requires that all nodes were
- * compared after the run.
+ * Checks state machine safety (Ongaro and Ousterhout, 2014, figure 3): state hashes with the same revision and the same
+ * compact revision ({@code base}) are equal, and all nodes have the same revision after the same log entry. A valid
+ * verdict requires that all nodes were compared after the run.
  */
 record StateHashes(Observations observations) {
     static final String NAME = "state-hashes";
@@ -98,7 +98,8 @@ record StateHashes(Observations observations) {
     }
 
     /**
-     * Returns whether every node reported this hash after the run. Earlier samples of the same revision do not count.
+     * Returns whether these hashes include one from every node taken after the run. Samples of the same revision taken
+     * during the run do not count.
      */
     private boolean complete(List<StateHash> hashes) {
         return nodesOf(hashes.stream().filter(hash -> hash.occasion().atRest()).toList())

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Ongaro and Ousterhout, <i>In search of an understandable consensus algorithm</i>, 2014, figure 2. A node that forgets
  * its vote can vote twice in one term.
  *
- * <p>A term is in memory shortly before it is on disk, and is binding only once it is on disk. A status therefore
- * counts only if the next one confirms it and no fault affected the node in between.
+ * <p>A node can report a term before persisting it, and Raft allows it to forget a term that is not yet on disk. A
+ * status response therefore counts only if the next one confirms it and no fault affected the node in between.
  */
 record Terms(Observations responses, Faults faults) {
     static final String NAME = "terms";
@@ -102,7 +102,7 @@ record Terms(Observations responses, Faults faults) {
             return between(first, second).findAny().isPresent();
         }
 
-        /** Returns whether the node may have lost its persistent state legally between two responses. */
+        /** Returns whether a fault between two responses allowed the node to lose its persistent state. */
         boolean replacedBetween(Status first, Status second) {
             return between(first, second).anyMatch(fault -> REPLACING.contains(fault.family()));
         }

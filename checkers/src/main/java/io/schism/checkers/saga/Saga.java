@@ -17,8 +17,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that every settled order is either complete or fully compensated, and stays that way (H. Garcia-Molina and K.
- * Salem, <i>Sagas</i>, 1987, section 2).
+ * Checks that every settled order is either complete or fully compensated, and stays that way. An order is a saga: a
+ * series of steps that each have a compensation (H. Garcia-Molina and K. Salem, <i>Sagas</i>, 1987, section 2). It is
+ * settled once a {@code settle} operation that covers it has succeeded.
  *
  * <p>The operations are:
  *
@@ -191,7 +192,10 @@ public final class Saga implements Checker {
                 + " of " + steps.size() + (applied.isEmpty() ? " steps" : "") + " applied";
     }
 
-    /** The history indexes at which each order was first definitely settled, and at which its placement ended. */
+    /**
+     * Tracks, for each order, the history indexes of its first successful {@code settle} and of the {@code ok} or
+     * {@code fail} completion of its {@code place}.
+     */
     private static final class OrderStates {
         private final History history;
         private final Set<Long> begun = new HashSet<>();

@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All changes that a watch delivered or that a write was acknowledged for with its revision. Not thread-safe. */
+/**
+ * All known changes of a store: the events that watches delivered, and the acknowledged writes that report their
+ * revision. Not thread-safe.
+ */
 public final class KnownChanges {
     private final List<RecordedWatch> streams;
     private final NavigableMap<Long, Map<String, Event>> byRevision = new TreeMap<>();

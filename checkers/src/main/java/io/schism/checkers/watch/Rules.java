@@ -25,7 +25,10 @@ final class Rules {
 
     private Rules() {}
 
-    /** A guarantee. {@code name} is the title of its evidence, and {@code anomaly} starts its messages. */
+    /**
+     * A watch guarantee. {@code name} is the title of a violation's evidence, and {@code anomaly} is the prefix of its
+     * message.
+     */
     record Rule(String name, String anomaly, Guarantee guarantee) {}
 
     /** Checks one guarantee for one watch. */
@@ -39,7 +42,7 @@ final class Rules {
         /**
          * Reports a violation.
          *
-         * @param description what the watch did, as a predicate such as {@code delivered … twice}
+         * @param description what the watch did, as a verb phrase such as {@code delivered … twice}
          * @param revisions the revisions to show as evidence
          */
         void report(String description, List<Long> revisions);

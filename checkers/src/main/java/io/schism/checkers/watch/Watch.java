@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *                               "version": n, "create": bool, "previous": v}]}]}</pre>
  *       If {@code from} is 0 or missing, the watch starts at the current revision. {@code previous} says whether
  *       prev_kv was requested. In an event, {@code version}, {@code create} and {@code previous} are optional.
- *       Delivered events count whatever the outcome, so {@code info} and {@code fail} completions are checked too.
+ *       Delivered events are checked even if the completion is {@code info} or {@code fail}.
  *   <li>{@code put} and {@code delete}, {@code ok} with {@code {"key": k, "value": v, "revision": n}}, are changes that
  *       watches must deliver. A delete has no value, and no revision if it deleted nothing. An {@code info} write
  *       counts only if a watch delivers it.
@@ -99,7 +99,10 @@ public final class Watch implements Checker {
         return streams;
     }
 
-    /** Returns the completion, reduced to the responses that contain one of the revisions and their neighbors. */
+    /**
+     * Returns the watch's completion, keeping only the responses that contain one of the revisions and the responses
+     * next to those.
+     */
     private static Operation excerpt(RecordedWatch stream, List<Long> revisions) {
         Set<Integer> kept = new LinkedHashSet<>();
         for (long revision : revisions) {

@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every history from other tools can be read, and that its EDN and JSON versions are equal. */
+/**
+ * Checks that every history in the corpus collected from other tools can be read, and that its EDN and JSON versions
+ * are equal.
+ */
 class CorpusReadingTest {
     private static final Path CORPUS = Path.of("..", "..", "shared", "corpus");
 

@@ -75,7 +75,7 @@ class HugeHistoryTest {
         assertThat(history.pairOf((int) LINES - 1)).isEqualTo((int) LINES - 2);
     }
 
-    /** Needs about 5 GB: {@code -Dschism.test.jvm=-Xmx8g}. */
+    /** Needs about 5 GB of heap; run it with {@code -Dschism.test.jvm=-Xmx8g}. */
     @Test
     void readsTenMillionTransactionsOfEdn() throws IOException {
         assumeThat(Runtime.getRuntime().maxMemory())

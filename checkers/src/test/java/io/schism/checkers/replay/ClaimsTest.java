@@ -230,7 +230,7 @@ class ClaimsTest {
         return Long.parseLong(message.group(group));
     }
 
-    /** Returns the events in a group, without the fields that distinguish them from similar events. */
+    /** Returns the events in a regex group, without the parenthesized fields that distinguish similar events. */
     private static String plain(Matcher message, int group) {
         return message.group(group).replaceAll(" \\((?:version|create_revision|lease)=[^)]*\\)", "");
     }
@@ -330,7 +330,7 @@ class ClaimsTest {
         return StoreResponse.of(request(call), call.response());
     }
 
-    /** Returns the calls whose request is group 1 and whose response has the revision in group 2. */
+    /** Returns the calls whose request matches regex group 1 and whose response has the revision in group 2. */
     private static Stream<Call> matchingCalls(CallHistory history, Matcher message) {
         return history.calls().stream()
                 .filter(Call::ok)
@@ -376,8 +376,8 @@ class ClaimsTest {
     }
 
     /**
-     * Returns whether the entry existed when the call was applied or at a revision that it read, or if the call wrote
-     * it.
+     * Returns whether the entry existed when the call was applied, existed at an older revision that the call read, or
+     * was written by the call itself.
      */
     private static boolean existed(CallHistory history, Call call, String entry) {
         StoreResponse response = response(call);
@@ -402,7 +402,9 @@ class ClaimsTest {
         return entry.replaceFirst("^[^=(]*=(.*?)(?: \\(.*)?$", "$1");
     }
 
-    /** Returns the value of the event in a group, or of the put in group 1 if the message names no event. */
+    /**
+     * Returns the value of the event in the given regex group, or of the put in group 1 if the message has no event.
+     */
     private static String written(Matcher message, int event) {
         return value(Objects.requireNonNullElse(message.group(event), message.group(1)));
     }

@@ -45,7 +45,7 @@ class GapCheckTest {
                 .containsExactly(2L, 3L, 6L, 7L);
     }
 
-    /** Each violation is followed by a control that the gap can explain. */
+    /** Rows with an anomaly name are violations. Rows without one are similar histories that the gap can explain. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             lost-write         | 1 invoke get {"key":"a"} ~ 1 ok get {"at":1000,"count":1,"entries":[["a",2,"x",1,2]]}

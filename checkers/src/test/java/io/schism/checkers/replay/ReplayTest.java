@@ -389,7 +389,7 @@ class ReplayTest {
                 .hasSizeLessThan(300);
     }
 
-    /** A store that does not report the lease of a key is not wrong about it. */
+    /** If a store does not report the lease of a key, the missing lease is not a violation. */
     @Test
     void reportsValidWhenStoreOmitsLease() {
         CheckResult result = new Replay().check(Lines.history(keysOnly("[\"a\",2,\"\",1,2,-1]")), Budget.ofDefaults());

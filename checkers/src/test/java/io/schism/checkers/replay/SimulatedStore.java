@@ -82,7 +82,7 @@ final class SimulatedStore {
         return revision;
     }
 
-    /** Returns the compaction revision. This store keeps its whole history regardless. */
+    /** Returns the compaction revision. Compaction is only recorded; this store never discards history. */
     long compacted() {
         return compacted;
     }

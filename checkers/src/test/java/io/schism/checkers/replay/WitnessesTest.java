@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The evidence of a violation holds the operations that a reader needs to verify it. */
+/** Checks that the evidence of a violation contains the operations that a person needs to verify it by hand. */
 class WitnessesTest {
     private static final Pattern REVISION = Pattern.compile("revision[ =](\\d+)");
 

@@ -378,7 +378,7 @@ class ReplicaConsistencyTest {
         fault("restore", "healed", "n1", "n2", "n3");
     }
 
-    /** Reuses the terms and revisions of {@link #healthy}, with a different leader and different data. */
+    /** Adds observations that reuse the terms and revisions of {@link #healthy}, with a different leader and data. */
     private void restoredCluster() {
         status("n1", 1, null);
         for (int i = 0; i < 2; i++) {

@@ -116,7 +116,10 @@ class ClaimsTest {
                         && String.valueOf(call.response()).contains("steps=" + steps(match)));
     }
 
-    /** Returns whether such an inspection was invoked after a matching call had completed. */
+    /**
+     * Returns whether an inspection that fits the message was invoked after a call matching {@code before} had
+     * completed.
+     */
     private static boolean found(CallHistory history, Matcher match, Predicate<Call> before) {
         return inspections(history, match)
                 .anyMatch(call -> history.calls().stream()

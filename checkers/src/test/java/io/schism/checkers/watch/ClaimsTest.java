@@ -177,7 +177,7 @@ class ClaimsTest {
         return Long.parseLong(message.group(group));
     }
 
-    /** Returns the request and responses of the watch whose process is in group 1. */
+    /** Returns the request and responses of the watch whose process number is in regex group 1. */
     private static Map<?, ?> watchOf(CallHistory history, Matcher message) {
         return watches(history, process -> process == number(message, 1))
                 .findFirst()

@@ -57,7 +57,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         return balances;
     }
 
-    /** Transfers money. The guards compare revisions instead of balances to avoid the ABA problem. */
+    /** Transfers money. The transaction compares revisions instead of balances to avoid the ABA problem. */
     private Outcome transfer(Map<?, ?> transfer) {
         String from = key(field(transfer, "from"));
         String to = key(field(transfer, "to"));

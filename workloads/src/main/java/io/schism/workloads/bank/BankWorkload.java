@@ -37,7 +37,10 @@ public final class BankWorkload implements SessionWorkload {
         return new BankWorkload(true);
     }
 
-    /** Returns the {@code bank-naive} lesson, whose unguarded transfers make it invalid on every system. */
+    /**
+     * Returns {@code bank-naive}, a teaching workload whose transfers ignore concurrent updates, which makes it invalid
+     * on every system.
+     */
     public static BankWorkload naive() {
         return new BankWorkload(false);
     }
@@ -105,7 +108,7 @@ public final class BankWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        // Only the initial balances of our own client are known; a foreign history may start from any others.
+        // The initial balances are known only for Schism's own runs; an imported history may start with any balances.
         boolean known = options.ownRun() && options.initial() == null;
         return List.of(
                 CheckerCatalog.named("bank", known ? options.withInitial(BankClient.initialBalances()) : options));

@@ -31,7 +31,7 @@ public interface GuardedObjects {
     /** Deletes the object if its mod_revision is {@code expected}. */
     WriteResult delete(String key, long expected);
 
-    /** Returns the store's current revision, by reading the prefix as a key. */
+    /** Returns the store's current revision, taken from the response to a single-key get of {@code prefix}. */
     long currentRevision(String prefix);
 
     /**
@@ -51,7 +51,7 @@ public interface GuardedObjects {
             return new WriteResult(true, revision, Optional.empty());
         }
 
-        /** Returns the result of a write whose guard failed. */
+        /** Returns the result of a write that was rejected because the object's mod_revision did not match. */
         public static WriteResult rejected(Optional<Versioned> found) {
             return new WriteResult(false, 0, found);
         }

@@ -7,11 +7,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a call. All errors are classified here. Immutable.
+ * The outcome of a call. {@link #of} maps exceptions to outcomes. Immutable.
  *
  * @param type {@code OK}, {@code FAIL} or {@code INFO}
- * @param value the result of an {@code OK}, or what an {@code INFO} attempted, if known. If it is null and the type is
- *     not {@code OK}, the completion keeps the value of its invocation
+ * @param value the result of an {@code OK}, or what an {@code INFO} attempted, if known. If the value is null and the
+ *     type is not {@code OK}, the completion keeps the value of its invocation
  * @param error the error message, or null for {@code OK}
  * @param errorKind the kind of the error, or null for {@code OK}; code must use this instead of the message
  * @param refused whether the call failed because the node was unavailable, in which case the caller should back off

@@ -15,8 +15,9 @@ public interface Replica {
     Optional<Digest> digest(long revision);
 
     /**
-     * Returns the node's applied index together with the matching revision. Empty if the two cannot be shown to match,
-     * or if the system's revision is the log index itself. Call this only after all clients have stopped writing.
+     * Returns the node's applied index and the revision that resulted from applying that entry. Empty if the two could
+     * not be read consistently, or if the system's revision is the log index itself. Call this only after all clients
+     * have stopped writing.
      */
     default Optional<AppliedState> appliedState() {
         return Optional.empty();
@@ -26,7 +27,7 @@ public interface Replica {
      * A log index and the revision that results from applying it.
      *
      * @param appliedIndex the index of the last applied log entry
-     * @param revision the revision after that entry, in the unit of {@link Replica#digest}
+     * @param revision the revision after that entry, as {@link Replica#digest} expects it
      */
     record AppliedState(long appliedIndex, long revision) {}
 

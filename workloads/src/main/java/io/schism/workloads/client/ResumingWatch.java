@@ -8,13 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A watch that spans several operations. After a disconnect it resumes at the revision after the highest one seen,
- * never at 0. Not thread-safe, except for {@link #close}.
+ * never at revision 0 ("from now on"), which would skip events. Not thread-safe, except for {@link #close}.
  */
 public final class ResumingWatch implements AutoCloseable {
     private static final Duration IDLE_TIMEOUT = Duration.ofMillis(300);
     private static final int MAX_BATCHES = 50;
     private static final int MAX_IDLE_POLLS = 4;
-    /** Shorter than the engine's operation timeout, because the events of an abandoned operation are not recorded. */
+    /**
+     * The time limit of one call. It is below the harness's operation timeout, because the events of an operation that
+     * times out are not recorded.
+     */
     private static final Duration OPERATION_TIME_LIMIT = Duration.ofMillis(1_500);
 
     private final Watches watches;

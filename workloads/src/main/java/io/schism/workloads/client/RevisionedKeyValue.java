@@ -27,7 +27,10 @@ import java.util.Optional;
  */
 public final class RevisionedKeyValue implements Ranges, Pages, Transactions {
     private final RevisionedStore store;
-    /** A request counter. It is not synchronized, because duplicate values are harmless. */
+    /**
+     * A counter that selects the form of the next request. It is not synchronized, because duplicate values are
+     * harmless.
+     */
     private int rotation;
 
     public RevisionedKeyValue(RevisionedStore store) {

@@ -22,7 +22,7 @@ public interface RevisionedStore {
         FUTURE_WATCHES,
         /** Historical reads inside transactions, at revisions that may have been compacted. */
         HISTORICAL_READS_IN_TRANSACTIONS,
-        /** Watches on a subset of the keys, with prev_kv and with other watches alongside them. */
+        /** Watches of a key or a range, with prev_kv and with other watches on the same connection. */
         FILTERED_WATCHES,
         /** Transaction comparisons over a key range. */
         RANGE_COMPARISONS

@@ -14,7 +14,7 @@ import java.util.Optional;
  * {@link StoreException} on failure.
  */
 public interface Transactions extends KeyValue {
-    /** Runs the transaction atomically at a single revision. A failed comparison is a definite result. */
+    /** Runs the transaction atomically at a single revision. A failed comparison is a normal result, not an error. */
     TxnResult run(Txn transaction);
 
     /**

@@ -56,7 +56,7 @@ public interface Watches {
             events = List.copyOf(events);
         }
 
-        /** Returns the form that {@link io.schism.checkers.watch.Watch} expects. */
+        /** Returns this response in the history format of the {@link io.schism.checkers.watch.Watch} checker. */
         public Map<String, Object> json() {
             Map<String, Object> response = new TreeMap<>(Map.of("revision", revision));
             if (progress()) {

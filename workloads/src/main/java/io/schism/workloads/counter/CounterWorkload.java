@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** Increments counters and checks every read against the possible bounds. */
+/**
+ * Increments counters, and checks that every read lies between the sum of the acknowledged increments and the sum of
+ * all that may have been applied.
+ */
 public final class CounterWorkload implements SessionWorkload {
     private static final String ADD = "add";
     private static final String READ = "read";

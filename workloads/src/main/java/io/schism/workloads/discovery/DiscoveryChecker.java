@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that every list contains all instances that are definitely alive and none that is definitely dead.
+ * Checks that every list of service instances contains all that are definitely alive and none that is definitely dead.
  *
  * <p>Each list is expanded into one read per instance, and {@link FaultAwareLeaseChecker} checks those reads like
  * leased keys. A listed instance that was never registered is a {@code ghost}. The view of a follower that has caught

@@ -32,7 +32,10 @@ public final class DiscoveryWorkload implements SessionWorkload {
     static final String DISCOVER = "discover";
     static final String FOLLOW = "follow";
 
-    /** Fields of a list or follow result: the instances, their revision, and whether the follower had to catch up. */
+    /**
+     * The names of the fields in a {@code discover} or {@code follow} result: the instances, their revision, and
+     * whether the watch had to catch up with the store ({@code last}).
+     */
     static final String INSTANCES = "instances";
 
     static final String REVISION = "revision";
@@ -82,8 +85,8 @@ public final class DiscoveryWorkload implements SessionWorkload {
     }
 
     /**
-     * Half of the threads run one instance after another, and every second instance dies without deregistering. The
-     * other threads list or follow.
+     * Half of the threads run one service instance after another, and every second instance dies without deregistering.
+     * The other threads list or watch the instances.
      */
     @Override
     public Generator generator(WorkloadOptions options) {
@@ -117,8 +120,8 @@ public final class DiscoveryWorkload implements SessionWorkload {
     }
 
     /**
-     * Waits for all leases to expire, registers a few long-lived instances, lists them, and lets every follower catch
-     * up.
+     * Waits for all leases to expire, registers a few long-lived instances, lists them, and lets every client's watch
+     * catch up with the store.
      */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that lists and followers show the same instances at the same revision. In the final phase, with all faults
- * healed and no writes, every follower should catch up with the store. One that does not may only be slow, so the
- * verdict is then unknown.
+ * Checks that lists and watching clients ({@link Follower}s) show the same service instances at the same revision. In
+ * the final phase, with all faults healed and no writes, every watching client should catch up with the store. One that
+ * does not may only be slow, so the verdict is then unknown.
  */
 final class ViewAgreementChecker implements Checker {
     private static final String NAME = "watchers";

@@ -126,7 +126,10 @@ public final class ElectionWorkload implements SessionWorkload {
             return locks.release(NAME, resignedTerm) ? Outcome.ok(null) : Outcome.fail("already deposed");
         }
 
-        /** Reports the whole store as a single observer, so that terms must be monotonic across nodes too. */
+        /**
+         * Builds an observation for the election checker. All observations name the same node, {@code store}, so that
+         * the checker requires terms to be monotonic across nodes too.
+         */
         private static Map<String, Object> observation(long term, String leader) {
             return new TreeMap<>(Map.of("term", term, "leader", leader, "node", "store"));
         }

@@ -10,7 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The two leaf generators and the combinators. {@link Generators} creates and documents them. */
+/**
+ * Implements the basic generators and the combinators that compose them. {@link Generators} creates and documents them.
+ */
 final class Combinators {
     private Combinators() {}
 

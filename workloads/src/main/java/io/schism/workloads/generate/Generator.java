@@ -31,7 +31,7 @@ public interface Generator {
             return Exhausted.INSTANCE;
         }
 
-        /** Returns this result with its remaining generator wrapped. */
+        /** Returns this result with {@code wrapper} applied to the generator to continue with, if it has one. */
         Next withRest(UnaryOperator<Generator> wrapper);
     }
 

@@ -99,8 +99,8 @@ final class Limits {
     }
 
     /**
-     * Stops once one of its own completions matches. Tracks its open operations by process, because it also receives
-     * the events of other generators.
+     * Stops once the completion of one of its own operations matches the condition. Tracks its open operations by
+     * process, because it also receives the events of other generators.
      */
     record Until(Predicate<Operation> condition, BitSet open, boolean done, Generator inner) implements Generator {
         @Override
@@ -151,7 +151,7 @@ final class Limits {
     }
 
     /**
-     * Schedules each operation at its own time.
+     * Spaces operations out in time.
      *
      * @param interval the mean time between operations, in nanoseconds
      * @param random whether each gap is uniform between 0 and twice the interval, instead of exactly the interval

@@ -45,7 +45,10 @@ final class OnEveryNode implements Generator {
      * @param retryDelayNanos the delay before a retry, in nanoseconds
      */
     private record Plan(List<Task> tasks, int nodes, int copies, int maxAttempts, long retryDelayNanos) {
-        /** Returns the index of the node's next task after {@code before} tasks, or -1 if none is left. */
+        /**
+         * Returns the index of the next task of a node that has already started {@code before} tasks, or -1 if none is
+         * left.
+         */
         int task(int node, int before) {
             int remaining = before;
             for (int round = 0; round < copies; round++) {

@@ -30,7 +30,7 @@ record ApiRequestGenerator(long values, boolean leases, Set<Feature> extras) imp
     /** The key prefix of service accounts, which are the smallest Kubernetes objects because they need no content. */
     static final String PREFIX = "/registry/serviceaccounts/default/";
 
-    /** The TTL of a shared lease, which is never kept alive. */
+    /** The TTL of the lease that new objects share. The lease is never kept alive. */
     static final Duration LEASE_TTL = Duration.ofSeconds(5);
     /** The window during which new objects share one lease. */
     private static final Duration LEASE_REUSE_WINDOW = Duration.ofSeconds(2);

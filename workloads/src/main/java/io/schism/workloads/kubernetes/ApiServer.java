@@ -26,10 +26,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Sends the store requests of a Kubernetes API server. Writes are guarded by the revisions in its watch cache. */
+/**
+ * Sends the store requests of a Kubernetes API server. Each update or delete is conditional on the object's
+ * mod_revision in the server's watch cache.
+ */
 final class ApiServer implements Client {
     private static final String COMPACTION_KEY = "compact_rev_key";
-    /** The number of failed guards after which a write returns a conflict. */
+    /** The number of failed mod_revision comparisons after which an update or delete fails with a conflict. */
     private static final int MAX_ATTEMPTS = 3;
 
     private final Session session;
@@ -81,7 +84,8 @@ final class ApiServer implements Client {
     }
 
     /**
-     * Updates or deletes an object, guarded by its cached revision. If that is stale, retries with the returned one.
+     * Updates or deletes an object if it still has its cached revision. If the cache is stale, retries with the
+     * revision that the store returned.
      */
     private Outcome updateOrDelete(Map<?, ?> request) {
         StoreException.beforeWrite(cache::ensureLoaded);
@@ -145,8 +149,8 @@ final class ApiServer implements Client {
     }
 
     /**
-     * Competes with the other servers for the compaction key. The winner compacts up to the revision of its previous
-     * round, so that the other servers' watches can continue.
+     * Competes with the other API servers to update the compaction key. The winner compacts only up to the revision
+     * that it saw in its previous round, so that the other servers' watches can continue.
      */
     private Outcome compact() {
         long version = compactionKeyVersion;

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class WatchCache implements AutoCloseable {
     private static final int PAGE_SIZE = 5;
     private static final Duration PROGRESS_REQUEST_INTERVAL = Duration.ofMillis(100);
-    /** Shorter than the engine's operation timeout, because the events of an abandoned operation are not recorded. */
+    /**
+     * The time limit of {@link #follow}. It is below the harness's operation timeout, because the events of an
+     * operation that times out are not recorded.
+     */
     private static final Duration FOLLOW_TIMEOUT = Duration.ofMillis(1_500);
 
     private static final int MAX_BATCHES = 50;

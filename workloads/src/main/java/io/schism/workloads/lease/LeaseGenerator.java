@@ -187,7 +187,7 @@ final class LeaseGenerator implements Generator {
                     number, size, ttl, keepAliveInterval, life, revoked, phase, keepAliveSent, renewed, read, renewals);
         }
 
-        /** Returns the function of the operation that is due now, or null if there is none. */
+        /** Returns the name of the operation that is due now for this group, or null if there is none. */
         @Nullable String due(long now) {
             return switch (phase) {
                 case EMPTY -> GRANT;

@@ -76,7 +76,8 @@ abstract class ExpiringLock {
 
     /**
      * A lock without leases: a process that observes the same holder for too long presumes it dead and takes over. The
-     * timer starts at the second observation, because the first may have been invoked before the lock was acquired.
+     * timer starts at the second observation, because the first may have been invoked before the holder acquired the
+     * lock.
      */
     private static final class ClockBased extends ExpiringLock {
         private static final long UNKNOWN = -1;

@@ -21,19 +21,19 @@ final class LockClient implements Client {
     /** One in this many processes has a clock that is ahead. */
     private static final int ONE_AHEAD_IN = 3;
 
-    /** The offset of those clocks, which is much longer than any holder's pause. */
+    /** How far ahead the skewed clocks are. This is much longer than any lock holder's pause. */
     private static final Duration CLOCK_OFFSET = Duration.ofSeconds(10);
 
     /** The mechanism that stops a process from using the resource after losing the lock. */
     enum Guard {
         NONE,
-        /** The holder checks that it still holds the lock. */
+        /** The client checks that it still holds the lock before it uses the resource. */
         CHECKED,
         /** The resource rejects any number below the highest it has seen. The number is the lock's fencing token. */
         FENCED,
-        /** Fenced, but the number is the holder's clock time when it acquired the lock. */
+        /** Like {@link #FENCED}, but the number is the holder's clock time when it acquired the lock. */
         FENCED_BY_CLOCK,
-        /** Fenced, but the number is one more than the highest that the resource has seen. */
+        /** Like {@link #FENCED}, but the number is one more than the highest that the resource has seen. */
         FENCED_BY_NEXT
     }
 
@@ -107,8 +107,8 @@ final class LockClient implements Client {
     }
 
     /**
-     * Uses a resource that stores the highest number it has accepted (M. Kleppmann, <i>How to do distributed
-     * locking</i>, 2016).
+     * Writes to the resource, which stores the highest number it has accepted and rejects lower ones (M. Kleppmann,
+     * <i>How to do distributed locking</i>, 2016).
      */
     private boolean useFenced(LongUnaryOperator numbers) {
         Optional<Versioned> last = StoreException.beforeWrite(() -> transactions.get(RESOURCE));

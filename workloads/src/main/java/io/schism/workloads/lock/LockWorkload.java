@@ -75,7 +75,10 @@ public final class LockWorkload implements SessionWorkload {
         return new LockWorkload(Guard.FENCED_BY_CLOCK);
     }
 
-    /** Returns a variant of {@link #fenced} in which the holder picks the last number plus one instead of the token. */
+    /**
+     * Returns a variant of {@link #fenced} in which the holder sends the resource's highest number plus one instead of
+     * its token.
+     */
     public static LockWorkload fencedByNext() {
         return new LockWorkload(Guard.FENCED_BY_NEXT);
     }
@@ -150,8 +153,8 @@ public final class LockWorkload implements SessionWorkload {
     }
 
     /**
-     * Runs until a process has used the resource once more, so that the next token exposes a store that was rolled
-     * back.
+     * Runs until a process has acquired the lock and used the resource once more. If the store was rolled back, the
+     * token of that acquisition reveals it.
      */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
@@ -183,7 +186,8 @@ public final class LockWorkload implements SessionWorkload {
     }
 
     /**
-     * Checks mutual exclusion only for the unguarded variant, which relies on it. Imported histories may lack tokens.
+     * Checks fencing tokens. The unguarded variant relies on mutual exclusion, so it checks that too, and it skips the
+     * token check for imported histories that have no tokens.
      */
     @Override
     public List<Checker> checkers(CheckerOptions options) {

@@ -23,7 +23,7 @@ public final class TimedLockWorkload implements SessionWorkload {
     /** One in this many processes has a clock that runs at double speed. */
     private static final int ONE_FAST_IN = 3;
 
-    /** Less than half the lock's TTL, which is the real time that passes while a fast clock counts the full TTL. */
+    /** A hold time below half the lock's TTL. A double-speed clock counts the full TTL in half the real time. */
     private static final Duration SAFE_HOLD_TIME =
             ExpiringLock.TTL.multipliedBy(2).dividedBy(5);
 

@@ -34,8 +34,8 @@ public final class QueueWorkload implements SessionWorkload {
     static final String DEQUEUE = "dequeue";
 
     /**
-     * Keeps queues short-lived, because an indeterminate dequeue may have removed any element, and each one multiplies
-     * the checker's search space.
+     * The number of operations on a queue before the workload moves on to a new one. It is low because an indeterminate
+     * dequeue may have removed any element, and each such dequeue multiplies the checker's search space.
      */
     private static final int OPERATIONS_PER_QUEUE = 100;
 

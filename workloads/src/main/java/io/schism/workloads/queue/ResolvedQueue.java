@@ -18,9 +18,10 @@ import java.util.Set;
  * Resolves indeterminate dequeues before checking a queue, using the element that each one tried to remove. Otherwise
  * each could have removed any element, and a few of them would exhaust the checker's budget.
  *
- * <p>If another dequeue returned the element, the indeterminate ones failed. If none did, the earliest attempt, which
- * has the widest interval, succeeds at the end of the history. This is sound even if the element was never removed: it
- * is then still the head of the queue at the end, so dequeuing it there is legal.
+ * <p>If a successful dequeue returned the element, the indeterminate dequeues of that element count as failed. If none
+ * did, the earliest of them, which has the widest interval, counts as succeeding at the end of the history. This is
+ * sound even if the element was never removed: it is then still the head of the queue at the end, so dequeuing it there
+ * is legal.
  *
  * @param delegate the checker for the resolved history
  */

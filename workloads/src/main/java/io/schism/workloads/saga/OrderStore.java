@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Stores orders as one key for the {@link State} of each order and one key per completed step. Every step and
- * compensation is a separate transaction, guarded by the state it starts from. If two clients drive the same order, one
- * wins the step and the other rereads the state.
+ * Stores each order as one key for its {@link State} and one key per completed step (stock, payment, shipment). Every
+ * step and compensation is a separate transaction, conditional on the state it starts from. If two clients advance the
+ * same order, one succeeds and the other rereads the state.
  */
 final class OrderStore {
     /** Bounds the retries. A client loses the race at most once per step and once per compensation. */

@@ -22,13 +22,19 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Places orders as three-step sagas with compensations, and settles the orders that were left incomplete. */
+/**
+ * Places orders as three-step sagas with compensations, and settles unfinished orders by completing or compensating
+ * them.
+ */
 public final class SagaWorkload implements SessionWorkload {
     private static final String PLACE = "place";
     private static final String SETTLE = "settle";
     private static final String INSPECT = "inspect";
 
-    /** Orders per settle or inspect operation. At three reads each, they fit etcd's limit of 128 per transaction. */
+    /**
+     * The number of orders per settle or inspect operation in the final phase. At three reads per order, a batch fits
+     * etcd's limit of 128 operations per transaction.
+     */
     private static final long BATCH = 25;
 
     private static final int RECENT = 4;

@@ -41,7 +41,7 @@ final class CachingClient implements Client {
     /**
      * Creates a client with an empty cache.
      *
-     * @param reloadOnCompaction whether to reload the cache after missing events to compaction
+     * @param reloadOnCompaction whether to reload the cache if the events that it needs have been compacted
      */
     CachingClient(RevisionedStore store, boolean reloadOnCompaction) {
         this.store = store;

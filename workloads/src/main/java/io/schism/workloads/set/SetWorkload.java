@@ -53,7 +53,9 @@ public final class SetWorkload implements SessionWorkload {
         return new SetWorkload(Source.CACHE);
     }
 
-    /** Returns the {@code cache-naive} lesson, whose clients ignore missed events. */
+    /**
+     * Returns {@code cache-naive}, a teaching workload whose clients have a deliberate bug: they ignore missed events.
+     */
     public static SetWorkload naivelyCached() {
         return new SetWorkload(Source.NAIVE_CACHE);
     }
@@ -116,8 +118,9 @@ public final class SetWorkload implements SessionWorkload {
     }
 
     /**
-     * Mixes adds and reads evenly and retires each set after a while, because every read returns the whole set. Threads
-     * that have a cache only read: an indeterminate add would crash the process and discard its cache.
+     * Mixes adds and reads evenly, and moves on to a new set after a while, because every read returns the whole set.
+     * In the cached variants, reading threads never add: an indeterminate add would crash the process and discard its
+     * cache.
      */
     @Override
     public Generator generator(WorkloadOptions options) {

@@ -19,20 +19,20 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Waits for abandoned leases to expire. Each lease has a marker key. After all faults are healed, the run polls until
- * the keys of the leases from its first half are gone. On a correct store they usually already are, so this costs one
- * read.
+ * Waits for the leases that clients stopped keeping alive to expire. Each such lease has a marker key attached. After
+ * all faults are healed, the run polls until the marker keys of the leases granted in the first half of the run are
+ * gone. On a correct store they usually already are, so this costs one read.
  */
 final class AbandonedLeases {
     private static final String PREFIX = "left";
     private static final Get ALL = new Get(KeyRange.prefix(PREFIX));
 
-    /** The longest TTL to wait for. */
+    /** A grant with a short TTL. Leases with a longer TTL are not waited for. */
     private static final Grant SHORT = new Grant(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Slightly longer than the checker allows for expiry. */
+    /** How long to poll: slightly longer than the {@link Replay} checker allows for a lease to expire. */
     private static final Duration EXPIRY_TIMEOUT = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
 
     private AbandonedLeases() {}
@@ -42,7 +42,10 @@ final class AbandonedLeases {
         return new Put(PREFIX + lease, value, lease, false);
     }
 
-    /** Polls until the marker keys are gone. The interleaved grants show the checker that the leader did not change. */
+    /**
+     * Polls until the marker keys are gone. Reads alternate with lease grants, whose responses carry the term and so
+     * show the checker that the leader did not change.
+     */
     static Generator awaitExpiry(History main) {
         Set<Long> leases = grantedEarly(main);
         if (leases.isEmpty()) {

@@ -31,7 +31,7 @@ final class KnownState {
     final long[] from;
     /** The highest revision that may have been compacted, or 0 if no compaction was requested. */
     long compacted;
-    /** Per node: the future revision that its look-ahead watch waits for. */
+    /** Per node: the future revision at which its {@code FUTURE_WATCHER} client's watch starts. */
     final long[] ahead;
 
     /** Per node: the highest known revision when the read-only client last read from it. */
@@ -39,9 +39,9 @@ final class KnownState {
     /** Per node: a bit mask of the shared keys that were written on another node and are yet to be read here. */
     final int[] unread;
 
-    /** The start time of the last burst, in nanoseconds. */
+    /** The start time of the last burst of extra transactions, in nanoseconds. */
     long burstStart;
-    /** The number of transactions left in the burst. */
+    /** The number of transactions that the current burst has yet to send. */
     int burstLeft;
 
     final ClientState[] clients;
@@ -202,7 +202,7 @@ final class KnownState {
         }
     }
 
-    /** Returns the revision up to which some node has delivered every event. */
+    /** Returns the highest revision up to which at least one node's watch has delivered every event. */
     long delivered() {
         return Arrays.stream(from).max().orElse(1) - 1;
     }

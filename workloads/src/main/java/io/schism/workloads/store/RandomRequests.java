@@ -53,7 +53,7 @@ final class RandomRequests {
         int key = key();
         if (draw < 10) {
             int extraKey = draw == 0 ? random.nextInt(sizes.keys()) : 0;
-            // These extra keys are only read by range requests. They make the responses large.
+            // Keys beyond the shared ones are read only by range requests. They make those responses large.
             return extraKey < KnownState.KEYS ? put(key) : new Put("k" + (100 + extraKey), "v" + known.values++);
         }
         if (draw < 13) {
@@ -71,8 +71,9 @@ final class RandomRequests {
     }
 
     /**
-     * Returns a compaction at a revision that a watch has already delivered, so that the checker's log has no gaps.
-     * Half of the time it targets a deletion, because compaction can remove every trace of a deleted key.
+     * Returns a compaction at a revision that a watch has already delivered, so that the checker's change log has no
+     * gaps. Half of the time it targets the revision of a delete, because compaction can remove every trace of a
+     * deleted key.
      */
     Compact compact() {
         long deletion = 0;

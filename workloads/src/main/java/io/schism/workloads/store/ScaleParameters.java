@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The scale parameters of one run. Systems often have internal limits at 10, 16, 100 or 128, so each run derives
- * different sizes from its seed. Half of them are small, because small sizes are cheaper and find most bugs.
+ * different sizes from its seed. About half of the sizes are small, because small sizes are cheaper and find most bugs.
  *
  * @param leases the number of leases that are kept alive throughout the run, across all nodes
  * @param leaseSeconds the TTL of a third of these leases, in seconds; the others are shorter or longer

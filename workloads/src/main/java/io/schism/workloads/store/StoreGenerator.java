@@ -48,19 +48,19 @@ final class StoreGenerator implements Generator {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
     private static final long LEASE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** A sentinel grant time, old enough that the lease is revoked next. */
+    /** A fake grant time that makes a lease look so old that the client's next request revokes it. */
     private static final long TO_REVOKE = -2 * LEASE_LIFETIME_NANOS;
 
     /** The time that a client waits for a response before it moves to a spare thread. */
     private static final long HANDOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The length of the alternating periods with and without compaction. Without it, a disconnected watch builds up a
-     * backlog.
+     * The length of the alternating periods with and without compaction. The periods without compaction let a
+     * disconnected watch build up a backlog of events.
      */
     private static final long COMPACTION_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /** Longer than the request timeout, so that bursts do not overlap. */
+    /** The time between bursts of transactions. It exceeds the request timeout, so that bursts do not overlap. */
     private static final long BURST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The number of clients that a node needs before any of its threads become spares. */
@@ -234,7 +234,8 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * Continues the client's watch, or occasionally starts one on other keys from a revision that the node has reached.
+     * Continues the client's filtered watch, or occasionally starts a new one on other keys, from a revision that the
+     * node has already reached.
      */
     private Changes watch(KnownState after, int client, RandomGenerator random) {
         Changes next = after.clients[client].watch();
@@ -245,7 +246,10 @@ final class StoreGenerator implements Generator {
                         new RandomRequests(after, random, options, sizes).watched());
     }
 
-    /** Returns the number of leases per keep-alive client. A single client could not keep hundreds alive. */
+    /**
+     * Returns the number of leases that each {@code LEASE_KEEPER} client maintains. The leases are divided among these
+     * clients, because one client could not keep hundreds alive.
+     */
     private int pool() {
         return Math.max(1, sizes.leases() / nodes / (known.clients.length >= 14 * nodes ? 4 : 1));
     }
@@ -257,7 +261,7 @@ final class StoreGenerator implements Generator {
             return new Put("held" + node + "." + pool.fresh(), "v" + after.values++, pool.fresh(), false);
         }
         int keptLeases = pool.leases().length;
-        // Short TTLs expire on the clock of an isolated leader. Long TTLs outlast an election.
+        // Mix TTLs: short ones expire on an isolated leader while it is partitioned, and long ones outlast an election.
         long[] seconds = {sizes.leaseSeconds(), sizes.leaseSeconds() + 4, MIN_TTL.toSeconds()};
         return keptLeases < pool()
                 ? new Grant(seconds[(client / nodes + keptLeases) % seconds.length])
@@ -302,7 +306,7 @@ final class StoreGenerator implements Generator {
     private StoreRequest readOrWrite(KnownState after, int node, RandomGenerator random) {
         RandomRequests requests = new RandomRequests(after, random, options, sizes);
         int unread = after.unread[node];
-        // Sometimes write despite pending reads. Otherwise the fastest node would do all the writes.
+        // Sometimes write although keys are waiting to be read. Otherwise the fastest node would do all the writes.
         if (unread == 0 || random.nextInt(5) == 0) {
             return requests.write();
         }
@@ -368,7 +372,7 @@ final class StoreGenerator implements Generator {
         int client = known.clientOn(context.threadOf(event.process()));
         StoreRequest request = client < 0 ? null : known.clients[client].inFlight();
         if (request == null) {
-            return this; // only the checker uses late responses
+            return this; // no client waits for this response; only the checker uses it
         }
         KnownState after = known.copy();
         if (event.type() == Operation.Type.OK) {
@@ -406,9 +410,9 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * Handles a request that did not succeed. After a lock request, the client may still hold the lock or be queued for
-     * it, which would block the others until its lease expires. The lease is therefore revoked, with retries until it
-     * is gone.
+     * Handles a request that did not succeed. After an unsuccessful lock request, the client may still hold the lock or
+     * be queued for it, which would block other clients until its lease expires. The lease is therefore revoked, with
+     * retries until it is gone.
      */
     private void onFailure(
             KnownState after, int client, StoreRequest request, Operation.Type outcome, boolean notFound) {
@@ -429,8 +433,8 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * Schedules reads of the request's keys on the other nodes, whatever its outcome. Uses the same node if no other
-     * has a reader.
+     * Schedules reads of the keys that a request writes on all other nodes, whatever its outcome. Uses the same node if
+     * no other node has a client that reads.
      */
     private void scheduleReads(KnownState after, int node, StoreRequest request) {
         int writtenKeys = writtenKeys(request);

@@ -62,7 +62,9 @@ public final class StoreWorkload implements SessionWorkload {
         return 32;
     }
 
-    /** Outlasts a targeted fault, so that responses which arrive only after healing are recorded. */
+    /**
+     * Returns a timeout longer than a targeted fault, so that responses which arrive only after healing are recorded.
+     */
     @Override
     public Duration defaultCallTimeout() {
         return Duration.ofSeconds(4);

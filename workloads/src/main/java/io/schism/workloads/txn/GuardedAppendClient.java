@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Emulates appends on a store that lacks them. One transaction reads all keys, and a second writes the extended lists.
- * The second is guarded on every key that was read, so the reads are still current when it commits.
+ * The second succeeds only if none of those keys has changed, so the reads are still current when it commits.
  */
 record GuardedAppendClient(Transactions transactions) implements Client {
     @Override

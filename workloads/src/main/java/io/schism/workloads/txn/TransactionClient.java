@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each transaction as a single unguarded request.
+ * Runs each transaction as a single request without comparisons.
  *
  * @param decoder converts a read result to the value recorded in the history
  */

@@ -132,7 +132,7 @@ public final class TransactionWorkload implements SessionWorkload {
     /** A key and its write count. The count is also the last value written, so values are unique per key. */
     private record Key(long number, long writes) {}
 
-    /** Reads all keys, in transactions as long as the longest in the main phase. */
+    /** Reads all keys in read-only transactions of the maximum length used in the main phase. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return FINAL_READS.generator(
@@ -152,8 +152,9 @@ public final class TransactionWorkload implements SessionWorkload {
     }
 
     /**
-     * Assumes linearizable keys and writes-follow-reads only under strict serializability, because weaker models
-     * guarantee neither.
+     * Returns the transaction checker and the final-read coverage check. For {@code wr}, the checker assumes
+     * linearizable keys and writes-follow-reads only under strict serializability, because weaker models guarantee
+     * neither.
      */
     @Override
     public List<Checker> checkers(CheckerOptions options) {

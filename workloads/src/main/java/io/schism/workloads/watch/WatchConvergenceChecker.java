@@ -31,7 +31,7 @@ final class WatchConvergenceChecker implements Checker {
                 && !value.containsKey(WatchWorkload.BEHIND);
     }
 
-    /** Returns whether the operation is a watch that records whether it had to catch up. */
+    /** Returns whether the operation is a watch with the field {@link WatchWorkload#LAST}, which this checker needs. */
     static boolean recorded(Operation operation) {
         return operation.f().equals(WatchWorkload.WATCH)
                 && operation.value() instanceof Map<?, ?> value

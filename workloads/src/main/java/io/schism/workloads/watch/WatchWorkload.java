@@ -32,9 +32,12 @@ public final class WatchWorkload implements SessionWorkload {
     private static final String PUT = "put";
     private static final String DELETE = "delete";
     static final String WATCH = "watch";
-    /** Field of a watch: whether it must reach the revision that the store had at its invocation. */
+    /**
+     * The field of a watch operation that says whether the watch must reach the revision that the store had at its
+     * invocation.
+     */
     static final String LAST = "last";
-    /** Field of the completion of such a watch: present if it did not reach that revision. */
+    /** The field that a watch's completion has if the watch had to reach the store's revision but did not. */
     static final String BEHIND = "behind";
 
     static final String PREFIX = "watched";

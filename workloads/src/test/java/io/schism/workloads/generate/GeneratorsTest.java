@@ -29,7 +29,7 @@ class GeneratorsTest {
     private static final Generator B = repeat("b");
     private static final Generator C = repeat("c");
 
-    /** Returns the expected output on a single thread when every operation succeeds immediately. */
+    /** Returns generators with their expected output on a single thread, when every operation succeeds immediately. */
     static List<Case> cases() {
         return List.of(
                 new Case("nothing", Generators.nothing(), ""),

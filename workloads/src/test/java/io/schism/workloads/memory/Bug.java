@@ -6,10 +6,11 @@ public enum Bug {
     /** The first node serves read-only transactions from a state that is twenty writes old. */
     STALE_READS,
     /**
-     * The first node sees no keys, even in guards, but still accepts writes, as if it had restarted with an empty disk.
+     * The first node sees no keys, even in transaction comparisons, but still accepts writes, as if it had restarted
+     * with an empty disk.
      */
     DISK_LOST,
-    /** Guards always succeed. */
+    /** Transaction comparisons always succeed. */
     GUARDS_IGNORED,
     /** Every tenth write transaction is acknowledged but not applied. */
     WRITES_LOST,
@@ -39,7 +40,7 @@ public enum Bug {
     PAGES_MIXED,
     /** Every chunk of a streamed list after the first is read at the latest revision. */
     STREAMS_MIXED,
-    /** Guards that require an absent key always succeed. */
+    /** Transaction comparisons that require an absent key always succeed. */
     CREATED_TWICE,
     /** The last twenty writes are lost after the main phase, as in a power loss without fsync. */
     POWER_LOST,

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * An in-memory {@link RevisionedStore} with a seeded {@link Bug}, independent of the same cluster's
+ * An in-memory {@link RevisionedStore} with a seeded {@link Bug}. It shares no data with the cluster's
  * {@link MemoryStore}. Not thread-safe.
  */
 final class MemoryRevisionedStore implements Keyspace {

@@ -52,7 +52,7 @@ public final class SeededBugs {
         return new Expectation(workload, Arrays.asList(bugs));
     }
 
-    /** Returns the names of all workloads that check the store. */
+    /** Returns the names of the workloads that test the store, as opposed to demonstrating a client bug. */
     public static Stream<String> workloads() {
         return EXPECTATIONS.stream().map(Expectation::workload);
     }

@@ -21,7 +21,7 @@ class StoreGeneratorTest {
     /** The sixth thread keeps leases alive. */
     private static final int LEASE_KEEPER = 5;
 
-    /** Without leases, the fifth thread only reads. */
+    /** If the store has no leases, the fifth thread only reads. */
     private static final int READER = 4;
 
     private static final int READER_WRITER = 1;
