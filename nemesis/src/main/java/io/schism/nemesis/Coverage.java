@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A condition under which replicated systems tend to fail. Targeted faults provoke these conditions, and every run
- * counts how often each occurred. The most significant come first, because summaries show only the first few.
+ * A condition under which replicated systems tend to fail. The scenarios of {@code --faults targeted} provoke these
+ * conditions, and every run counts how often each occurred. The constants are ordered by significance, because
+ * summaries show only the first few.
  */
 public enum Coverage {
     STALE_LEADER_READ(
@@ -69,7 +70,7 @@ public enum Coverage {
     private final String id;
     private final String singular;
     private final String plural;
-    /** The key in run directories that were written before ids existed. */
+    /** The key that older releases stored in run directories instead of {@link #id}. */
     private final String legacyKey;
 
     Coverage(String id, String singular, String plural, String legacyKey) {
@@ -94,7 +95,7 @@ public enum Coverage {
         return count == 1 ? singular : plural;
     }
 
-    /** Returns the item with this id or legacy key, or empty if there is none. */
+    /** Returns the condition with this id or legacy key, or empty if there is none. */
     public static Optional<Coverage> fromKey(String key) {
         return Arrays.stream(values())
                 .filter(item -> item.id.equals(key) || item.legacyKey.equals(key))

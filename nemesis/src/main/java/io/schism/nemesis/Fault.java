@@ -5,7 +5,7 @@ import java.util.Map;
 
 /**
  * A failure that can be injected into a cluster. Injection returns the handle that verifies and heals the fault, which
- * keeps both halves in one place. Each instance is injected once and is not thread-safe.
+ * keeps the code for injecting and healing in one place. Each instance is injected once and is not thread-safe.
  */
 public interface Fault {
     /** Returns the display name, including the targets: {@code pause n3}, {@code partition n1,n2 | n3,n4,n5}. */

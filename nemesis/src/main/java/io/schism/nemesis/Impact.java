@@ -12,7 +12,7 @@ import java.util.Set;
  * @param down the targets that are out of service
  * @param cut the links that drop all traffic
  * @param dataAtRisk the targets whose data is lost or corrupted until the fault is healed; limited to a minority at a
- *     time, because no system guarantees anything beyond that
+ *     time, because no system is expected to survive data loss on a majority
  */
 public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node> dataAtRisk) {
     public Impact {

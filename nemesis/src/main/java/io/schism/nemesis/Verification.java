@@ -9,14 +9,15 @@ import java.util.Map;
  *
  * @param verified whether the measurement shows the fault's effect; an unverified fault is treated as not having
  *     happened
- * @param idle whether the fault is certainly active but had no activity to affect; it then tested nothing, which is not
+ * @param idle whether the fault is certainly active but had no traffic to affect; it then tested nothing, which is not
  *     an error
  * @param message a description of the measurement: {@code "18,204 bytes blocked on 12 links"}
  * @param measurements the measured values by name, as JSON-compatible values
  */
 public record Verification(boolean verified, boolean idle, String message, Map<String, Object> measurements) {
     /**
-     * Measurement key of a power failure: the nanoseconds between blocking fsync on all targets and the verification.
+     * The key under which a power failure records the nanoseconds from blocking fsync on all targets until the fault
+     * was verified.
      */
     public static final String UNSYNCED_FOR = "unsyncedNanos";
 

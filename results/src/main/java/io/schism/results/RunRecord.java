@@ -44,7 +44,10 @@ public record RunRecord(
         this(info, history, faults, result, notes, roles, Traffic.NONE);
     }
 
-    /** Returns the stalls of the harness. They are not among {@link #faults}, because they were not injected. */
+    /**
+     * Returns the periods in which the harness itself stalled, so that its clients and proxies did not run. Stalls are
+     * not among {@link #faults}, because they were not injected.
+     */
     public List<FaultWindow> stalls() {
         return Stalls.in(history).periods().stream()
                 .map(stall -> new FaultWindow(

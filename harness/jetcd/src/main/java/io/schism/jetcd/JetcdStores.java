@@ -35,7 +35,7 @@ public final class JetcdStores implements SessionFactory {
      *
      * @param endpoints {@code http://host:port} of every member
      * @param timeout the request timeout; jetcd has none of its own
-     * @param retries true to retry as the release does; false to attempt each call once, for the control run
+     * @param retries true to keep jetcd's default retries; false to attempt each call once, for the control run
      */
     public JetcdStores(List<String> endpoints, Duration timeout, boolean retries) {
         this.endpoints = List.copyOf(endpoints);
@@ -48,7 +48,7 @@ public final class JetcdStores implements SessionFactory {
         return endpoints.size();
     }
 
-    /** Opens a new client for each session. Ignores the node, because the client uses all of them. */
+    /** Opens a new client for each session. Ignores {@code node}, because every client connects to all members. */
     @Override
     public Session open(int node) {
         ClientBuilder builder = Client.builder().endpoints(endpoints.toArray(new String[0]));

@@ -93,8 +93,8 @@ final class AvailableFaultsBuilder {
     }
 
     /**
-     * Returns whether to include a variant that was not named. {@code --targets} decides for target variants, and the
-     * intensity otherwise.
+     * Returns whether to include a variant when {@code --faults} names only its family. If {@code --targets} is given,
+     * it decides for variants with a fixed target, such as {@code kill@leader}. Otherwise the intensity decides.
      */
     private boolean includedByDefault(Item item, FaultVariant variant) {
         boolean mustBeNamed = selection.everything()

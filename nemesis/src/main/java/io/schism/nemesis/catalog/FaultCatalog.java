@@ -43,8 +43,8 @@ public final class FaultCatalog {
     }
 
     /**
-     * Sets the class loader in which {@link #standard} looks for {@link FaultProvider}s. Its parent must load the class
-     * path.
+     * Sets the class loader in which {@link #standard} looks for {@link FaultProvider}s. The loader's parent must be
+     * able to load the classes on the application's class path.
      */
     public static void findProvidersIn(ClassLoader loader) {
         providers = loader;

@@ -29,18 +29,18 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     /** The empty selection. */
     public static final FaultSelection NONE = new FaultSelection(List.of(), false, Set.of(), Set.of());
 
-    /** Returns a copy restricted to the given targets. With an empty set, the intensity decides. */
+    /** Returns a copy restricted to the given targets. If the set is empty, the fault intensity selects the targets. */
     public FaultSelection withTargets(Set<Target> only) {
         return new FaultSelection(items, everything, only, onlyNamed);
     }
 
-    /** Returns a copy in which the given variants run only if named. */
+    /** Returns a copy in which selecting a family does not select the given variants; they must be named. */
     public FaultSelection withOnlyNamed(Set<String> unlessNamed) {
         return new FaultSelection(items, everything, targets, unlessNamed);
     }
 
     /**
-     * One list item, such as {@code kill}, {@code partition@leader} or {@code clock:bump@leader}.
+     * One item of {@code --faults}, such as {@code kill}, {@code partition@leader} or {@code clock:bump@leader}.
      *
      * @param fault the family
      * @param variant the requested variant, or empty to let the intensity decide
@@ -99,7 +99,10 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         return token.equals("all") || token.startsWith("-");
     }
 
-    /** Resolves {@code family@target} to the variant named after the target, or else to all variants that accept it. */
+    /**
+     * Resolves {@code family@target} to the variant named after the target or, if there is none, to all variants that
+     * accept the target.
+     */
     private static Item targeted(FaultFamily family, Target target) {
         if (family.variant(target.id()).isPresent()) {
             return new Item(family.name(), Optional.of(target.id()), Optional.empty());

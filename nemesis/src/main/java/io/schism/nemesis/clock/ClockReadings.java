@@ -18,7 +18,8 @@ import java.util.function.Function;
  */
 final class ClockReadings {
     /**
-     * The smallest significant offset. A reading compares two clocks sequentially, so less could be measurement delay.
+     * The smallest offset that verifies a fault. The node's clock and the reference clock are read one after the other,
+     * so a smaller offset could be just the delay between the two reads.
      */
     private static final Duration MIN_OFFSET = Duration.ofMillis(5);
 

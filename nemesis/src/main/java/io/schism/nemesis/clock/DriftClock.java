@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Makes a node's wall clock or monotonic clock run fast or slow. Nodes measure timeouts and leases with the latter.
+ * Makes a node's wall clock or monotonic clock run fast or slow. Timeouts and leases use the monotonic clock.
  *
  * <h2>Phases</h2>
  * The clock drifts for the hold time and then jumps back to the true time, even if it is the monotonic clock.

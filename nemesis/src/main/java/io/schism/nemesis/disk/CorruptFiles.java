@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * only reliable way to undo the corruption, and waits until it is healthy.
  *
  * <h2>Failure modes</h2>
- * At most a minority is corrupted or wiped at a time, because no system guarantees anything beyond that. If the file
+ * At most a minority is corrupted or wiped at a time, because no system has to survive more than that. If the file
  * does not exist yet, the node is restarted and the injection fails. A system that does not checksum its files may
  * legitimately fail the checks while this fault is active.
  */
 record CorruptFiles(Node node, Damage damage, long seed, Controls controls) implements Fault {
-    /** Maximum time to wait for the node to start. Shorter than the verification timeout. */
+    /** Maximum time to wait for the node to start. Shorter than the nemesis's timeout for one verification. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Parameter<Integer> BITS = Parameter.count("bits", "3", "the number of bits to flip");
@@ -128,7 +128,8 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
     }
 
     /**
-     * Defers the start until the fault is recorded, because the node may lose acknowledged writes as soon as it starts.
+     * The injected corruption. The node starts on the first verification, after the fault has been recorded in the
+     * history, because it may lose acknowledged writes as soon as it starts.
      */
     private final class ActiveCorruption implements ActiveFault {
         private final Hold killHold;
@@ -155,8 +156,9 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
         }
 
         /**
-         * Starts the node once, on a separate thread, and returns whether the attempt has finished. If the verification
-         * timeout interrupted the start, the node would appear to reject the files.
+         * Starts the node on the first call, and returns whether that start has finished. The start runs on a separate
+         * thread: if the verification timeout interrupted it, the node would appear to have rejected the corrupted
+         * files.
          */
         private boolean startEnded() {
             FutureTask<Boolean> starting = start;

@@ -83,7 +83,8 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     }
 
     /**
-     * Requires a database file separate from the log. Support for defragmentation indicates that the system has one.
+     * Returns the variant that delays fsync of the database file only. It requires a database file separate from the
+     * log, which a system is assumed to have if it supports defragmentation.
      */
     private static FaultVariant slowDbSync() {
         return variant(

@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  */
 record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses processes) implements Fault {
     private static final Duration FSYNC_BLOCK_TIME = Duration.ofMillis(300);
-    /** An fsync delay that outlasts the kills. */
+    /** An fsync delay long enough to block fsync until all targets have been killed. */
     private static final Duration BLOCKING_DELAY = Duration.ofMinutes(1);
 
     static FaultFamily family() {
@@ -78,7 +78,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
                 Uninterrupted.run(killHolds::close);
                 throw e;
             }
-            // Closing stalled again is a no-op unless the first attempt failed.
+            // The finally block already unblocks fsync. Closing "stalled" again on heal retries that if it failed.
             return ActiveFault.of(() -> verify(lost, since), () -> {
                 stalled.close();
                 killHolds.close();

@@ -20,8 +20,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The controls available to the faults of one run: the ports provided by the environment and the system, plus the
- * process and clock state shared by overlapping faults. Created once per run. Thread-safe.
+ * The controls available to the faults of one run. They consist of ports (interfaces such as {@link NetworkControl},
+ * implemented by the environment or the system under test) and of the process and clock state that overlapping faults
+ * share. Created once per run. Thread-safe.
  */
 public final class Controls {
     /** Maximum time to wait for a leader before falling back to an arbitrary node. */
@@ -41,7 +42,9 @@ public final class Controls {
         clocks = port(ClockControl.class).map(control -> new SharedClocks(control, processes, System::nanoTime));
     }
 
-    /** Returns a builder with the ports that every environment provides. */
+    /**
+     * Returns a builder with the cluster view, process control and network control, which every environment provides.
+     */
     public static Builder builder(ClusterView cluster, ProcessControl processes, NetworkControl network) {
         return new Builder(cluster, processes).add(NetworkControl.class, network);
     }
@@ -71,12 +74,12 @@ public final class Controls {
         return clocks.orElseThrow();
     }
 
-    /** Returns the port for a control, or empty if it is not provided. */
+    /** Returns the implementation of a control, or empty if none is provided. */
     public <P> Optional<P> find(Control<P> control) {
         return port(control.port());
     }
 
-    /** Returns the port for a control that the fault has declared as needed. */
+    /** Returns the implementation of a control that the calling fault has declared as required. */
     public <P> P get(Control<P> control) {
         return find(control).orElseThrow(() -> new IllegalStateException("no port provides " + control.description()));
     }
@@ -117,7 +120,7 @@ public final class Controls {
         return Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, LEADER_TIMEOUT);
     }
 
-    /** Collects the ports. Not thread-safe. */
+    /** Collects the implementations of the controls. Not thread-safe. */
     public static final class Builder {
         private final ClusterView cluster;
         private final ProcessControl processes;
@@ -128,13 +131,13 @@ public final class Controls {
             this.processes = processes;
         }
 
-        /** Adds a port. */
+        /** Registers the implementation of a control interface. */
         public <P> Builder add(Class<P> type, P port) {
             ports.put(type, port);
             return this;
         }
 
-        /** Adds a port if it is present. */
+        /** Registers the implementation of a control interface, if one is present. */
         public <P> Builder add(Class<P> type, Optional<? extends P> port) {
             port.ifPresent(present -> ports.put(type, present));
             return this;

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One variant of a fault family. This single description drives plan validation, the required controls,
+ * One variant of a fault family. This description is the single source for plan validation, the required controls,
  * {@code doctor} and the reference page. Immutable.
  *
  * <pre>{@code
@@ -101,12 +101,12 @@ public final class FaultVariant {
         return forcesElection;
     }
 
-    /** Returns why this variant must be requested by name and is excluded from {@code all}, or empty if it is not. */
+    /** Returns why {@code --faults all} excludes this variant, or empty if it includes it. */
     public Optional<String> onlyOnDemand() {
         return onlyOnDemand;
     }
 
-    /** Returns the fixed target of a variant that is named after one, such as {@code kill@leader}. */
+    /** Returns the fixed target of a variant such as {@code kill@leader}, or empty if the target is not fixed. */
     public Optional<Target> target() {
         return target;
     }
@@ -182,8 +182,8 @@ public final class FaultVariant {
     /**
      * Creates the fault at its scheduled time, resolving its target against the current leader.
      *
-     * @param random seeded with {@link PlannedFault#seed()}; reused for another attempt if the chosen nodes are
-     *     rejected
+     * @param random seeded with {@link PlannedFault#seed()}; reused for another attempt if the chosen nodes
+     *     conflict with the active faults
      * @throws io.schism.nemesis.FaultException if there is no node to target
      */
     public Fault create(PlannedFault planned, Controls controls, Random random) {
@@ -244,7 +244,9 @@ public final class FaultVariant {
             return this;
         }
 
-        /** Excludes the variant from {@code all} for the given reason, so that it must be requested by name. */
+        /**
+         * Excludes the variant from {@code --faults all} for the given reason, so that it must be requested by name.
+         */
         public Builder onlyOnDemand(String reason) {
             onlyOnDemand = Optional.of(reason);
             return this;
@@ -289,7 +291,10 @@ public final class FaultVariant {
             return new FaultVariant(this, name, Optional.empty(), factory);
         }
 
-        /** Builds one variant per target, named after the target and included by the intensities that allow it. */
+        /**
+         * Builds one variant per target, named after the target. Each variant's minimum intensity is at least that of
+         * its target.
+         */
         public List<FaultVariant> forEach(List<Target> variantTargets, Factory factory) {
             return variantTargets.stream()
                     .map(target -> new FaultVariant(this, target.id(), Optional.of(target), factory))

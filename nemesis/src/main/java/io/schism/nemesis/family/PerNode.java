@@ -64,7 +64,7 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
             on(node).close();
         } catch (RuntimeException e) {
             throw e;
-        } catch (Exception e) { // declared by AutoCloseable; the ports throw no checked exceptions
+        } catch (Exception e) { // declared by AutoCloseable; no handle throws a checked exception
             throw new FaultException("could not heal " + node + ": " + e, e);
         }
     }

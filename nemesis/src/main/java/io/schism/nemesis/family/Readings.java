@@ -29,8 +29,8 @@ public final class Readings {
     }
 
     /**
-     * Returns a verification that succeeds if at least one node and every running node show the effect. A node that
-     * another fault has stopped cannot show it.
+     * Returns a verification that succeeds if every running node shows the effect and at least one node does. Nodes
+     * that another fault has stopped are exempt, because they cannot show the effect.
      */
     public static Verification ofRunning(List<Node> nodes, SharedProcesses processes, Function<Node, Reading> read) {
         Accumulator accumulator = new Accumulator();

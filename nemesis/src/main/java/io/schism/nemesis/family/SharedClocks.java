@@ -103,12 +103,12 @@ public final class SharedClocks {
             });
         }
 
-        /** Returns this hold's expected contribution to the wall-clock offset. */
+        /** Returns the wall-clock offset that this hold is expected to contribute, including drift so far. */
         private Duration wallShare() {
             return wallAt(nanos.getAsLong()).offset();
         }
 
-        /** Returns this hold's expected contribution to the monotonic-clock offset. */
+        /** Returns the monotonic-clock offset that this hold is expected to contribute, including drift so far. */
         private Duration monotonicShare() {
             return monotonicAt(nanos.getAsLong()).offset();
         }

@@ -34,7 +34,7 @@ public final class SharedProcesses {
         this.freezer = freezer;
     }
 
-    /** A fault's hold on one node. */
+    /** A fault's requirement that one node stay dead, frozen or paused. It lasts until the hold is closed. */
     public interface Hold extends AutoCloseable {
         /**
          * Releases the hold and moves the node to the state that the remaining holds require. Idempotent; after a
@@ -78,7 +78,7 @@ public final class SharedProcesses {
                 nodeState.ensureDead(processes::kill);
                 work.accept(node);
             } finally {
-                // This kill has no hold, so no later release would restart the node.
+                // No hold is registered for this kill, so nothing else would restart the node later.
                 Uninterrupted.run(() -> nodeState.reconcile(processes::kill));
             }
         });
@@ -89,7 +89,10 @@ public final class SharedProcesses {
         of(node).locked(nodeState -> nodeState.reconcile(processes::kill));
     }
 
-    /** Runs an action that might pause or resume the node under the node's lock, then restores the required state. */
+    /**
+     * Runs an action under the node's lock. If the action pauses or resumes the node as a side effect, restores the
+     * state that the active holds require.
+     */
     public void exclusively(Node node, Runnable work) {
         of(node).locked(nodeState -> {
             State before = processes.state(node);
@@ -259,8 +262,8 @@ public final class SharedProcesses {
         }
 
         /**
-         * Thaws the node if a fault froze it, without checking the freezer's state first. A node that is still freezing
-         * or has died is not reported as frozen, but would freeze on restart.
+         * Thaws the node if a fault froze it, without checking the freezer's state first. The kernel does not report a
+         * node as frozen while it is still freezing or after it has died, yet its next process would freeze on start.
          */
         private void thaw() {
             if (mayBeFrozen) {

@@ -28,7 +28,7 @@ record Cut(String description, List<Node> targets, Set<Link> links) {
         return new Cut(side(some) + " | " + side(others), smaller(some, others), links);
     }
 
-    /** The receivers lose traffic from the senders; the other direction works. */
+    /** Returns a cut that drops traffic from the senders to the receivers, but not in the other direction. */
     static Cut oneWay(List<Node> senders, List<Node> receivers, List<Node> targets) {
         return new Cut(side(senders) + " ↛ " + side(receivers), targets, oneWay(senders, receivers));
     }

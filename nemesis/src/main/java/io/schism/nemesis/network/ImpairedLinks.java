@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The active fault for all link impairments. Verifies the fault by the amount of affected traffic and, if supported, by
- * probes. A partition is verified only if no probe succeeds.
+ * The handle of an injected link impairment, shared by partitions, packet faults and resets. Verifies the fault by the
+ * amount of affected traffic and, if supported, by sending probes. A partition is verified only if no probe succeeds.
  */
 record ImpairedLinks(
         ActiveLinkImpairment impairment, String verb, Collection<Link> links, NetworkControl network, Probing probing)
         implements ActiveFault {
     /** The role of probes in the verification. */
     enum Probing {
-        /** Sends no probes, because they might be the only affected traffic. */
+        /** Sends no probes, because a fault that affected only the probes would wrongly count as verified. */
         NONE,
         /** Sends probes and reports how many succeeded. */
         INFORMATIONAL,

@@ -22,13 +22,17 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LaggingNode implements AutoCloseable {
     /**
-     * The delays in milliseconds. The longer ones are for busy machines, where a client is slow to reach the next node.
+     * The delays to apply, in milliseconds. The longer ones are for busy machines, where a client takes longer to send
+     * its next request to another node.
      */
     private static final int[] LAGS = {30, 250, 100};
 
     private static final Duration TURN = Duration.ofMillis(250);
 
-    /** The gap between turns. Clients stall while the leader lags, so most of the time no node lags. */
+    /**
+     * The pause between delaying one node and the next. Clients stall while the leader lags, so the pause keeps the
+     * cluster free of lag most of the time.
+     */
     private static final Duration BETWEEN_TURNS = Duration.ofSeconds(1);
 
     private final NetworkControl network;
@@ -45,7 +49,7 @@ public final class LaggingNode implements AutoCloseable {
      * Starts delaying nodes in turn.
      *
      * @param nodes the members, at least two
-     * @param seed the seed for their order
+     * @param seed the seed that determines the order in which the nodes are delayed
      */
     public static LaggingNode start(NetworkControl network, List<Node> nodes, long seed) {
         List<Node> order = new ArrayList<>(nodes);
@@ -67,7 +71,7 @@ public final class LaggingNode implements AutoCloseable {
             try (ActiveLinkImpairment delay = network.impair(new Delay(lag, Duration.ZERO, 0), links)) {
                 await(TURN);
             } catch (FaultException ignored) {
-                // Skip this turn; the next node may work.
+                // Skip this node; delaying the next one may succeed.
             }
             await(BETWEEN_TURNS);
         }

@@ -146,8 +146,8 @@ enum Shape {
         RANDOM,
         LEADER_FIRST,
         /**
-         * Puts a follower first. Raft followers do not talk to each other, so cutting only their links would have no
-         * verifiable effect.
+         * Puts a follower first, so that the leader is among the nodes whose links are cut. Raft followers do not talk
+         * to each other, so cutting only links between followers would have no verifiable effect.
          */
         FOLLOWER_FIRST
     }

@@ -19,8 +19,8 @@ import java.util.List;
  * the hold time.
  *
  * <h2>Failure modes</h2>
- * The cluster rejects the change if it has no quorum or already has a learner. The node is then removed and the
- * injection fails.
+ * The cluster rejects the change if it has no quorum or already has a learner. The node is then removed, and the fault
+ * is skipped, or fails if that removal fails too.
  */
 record AddLearner(MembershipControl membership) implements Fault {
     static FaultVariant variant() {

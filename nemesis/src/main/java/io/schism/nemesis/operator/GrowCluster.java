@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * A node is created, started and added, and removed after the hold time.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster rejects membership changes, so the injection fails or healing is retried.
+ * Without a quorum the cluster rejects membership changes, so the fault is skipped or healing is retried.
  */
 record GrowCluster(MembershipControl membership) implements Fault {
     static FaultVariant variant() {

@@ -15,7 +15,7 @@ import io.schism.nemesis.target.UpgradeControl;
 import java.util.List;
 
 /**
- * Runs a minority on the other version and then reverts it. If the cluster runs the newer version, this is a downgrade
+ * Temporarily runs a minority on another release of the system. If that release is older, this is a downgrade
  * that is cancelled halfway.
  *
  * <h2>Phases</h2>

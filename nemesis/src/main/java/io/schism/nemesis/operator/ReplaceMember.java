@@ -25,7 +25,7 @@ import java.util.List;
  * back with no data and removes the new one.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster rejects membership changes, so the injection fails or healing is retried.
+ * Without a quorum the cluster rejects membership changes, so the fault is skipped or healing is retried.
  */
 record ReplaceMember(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {
@@ -51,7 +51,9 @@ record ReplaceMember(Node node, Controls controls, MembershipControl membership)
         return Impact.dataAtRisk(List.of(node));
     }
 
-    /** Allows time for the new node to start, and for an isolated leader, which holds up the change, to step down. */
+    /**
+     * Allows time for the new node to start and for an isolated leader to step down; such a leader blocks the change.
+     */
     @Override
     public Duration extraTimeout() {
         return Duration.ofSeconds(30);

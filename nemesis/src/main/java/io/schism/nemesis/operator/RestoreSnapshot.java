@@ -40,7 +40,7 @@ import java.util.function.Function;
  *
  * <h2>Failure modes</h2>
  * The fault is skipped if there is no quorum, nothing was written since the snapshot, or a node cannot read it. If the
- * restore fails after that point, later behavior does not count against the system.
+ * restore fails after the nodes were killed, later anomalies are not attributed to the system under test.
  */
 record RestoreSnapshot(Duration age, long revisionBump, Controls controls, SnapshotControl snapshots) implements Fault {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
@@ -122,8 +122,8 @@ record RestoreSnapshot(Duration age, long revisionBump, Controls controls, Snaps
     }
 
     /**
-     * Waits for all nodes and returns the revision, read as soon as the first is healthy because clients then resume
-     * writing.
+     * Waits for all nodes to become healthy and returns the revision after the restore. The revision is read as soon as
+     * the first node is healthy, because clients then resume writing.
      */
     private long awaitRestoredRevision() {
         List<Node> unhealthy = new ArrayList<>();

@@ -9,7 +9,10 @@ import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import java.util.function.Supplier;
 
-/** Keeps a removed member dead. Healing adds it back once, starts it and waits until it is healthy. */
+/**
+ * The handle of a fault that removed a member. Keeps the member dead until healing adds it back, starts it and waits
+ * until it is healthy.
+ */
 final class ReturningMember implements ActiveFault {
     private final Node node;
     private final Controls controls;

@@ -21,15 +21,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Moves the nodes to the other version one at a time, in random order, waiting for each to become healthy. Successive
+ * Moves the nodes to another version one at a time, in random order, waiting for each to become healthy. Successive
  * injections alternate between upgrade and downgrade if the system supports downgrades.
  *
  * <h2>Phases</h2>
- * The cluster is prepared. Each node restarts on the other version, followed by a gap. Healing finishes the remaining
+ * The cluster is prepared. Each node restarts on the new version, followed by a pause. Healing changes the remaining
  * nodes.
  *
  * <h2>Failure modes</h2>
- * A node that does not start on the other version ends the rollout and is reported. The fault is skipped while another
+ * A node that does not start on the new version ends the rollout and is reported. The fault is skipped while another
  * version change is in progress.
  */
 record RollingUpgrade(List<Node> order, Duration gap, String change, Controls controls, UpgradeControl upgrades)

@@ -22,7 +22,7 @@ import java.util.List;
  * healthy.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster rejects membership changes, so the injection fails or healing is retried.
+ * Without a quorum the cluster rejects membership changes, so the fault is skipped or healing is retried.
  */
 record ShrinkCluster(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {

@@ -25,10 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * Restarts the nodes one at a time, in random order, waiting for each to become healthy.
  *
  * <h2>Phases</h2>
- * Each node is restarted and awaited, followed by a gap. The restart stops early when the hold time ends.
+ * Each node is restarted and awaited, followed by a pause. The rollout stops early when the hold time ends.
  *
  * <h2>Failure modes</h2>
- * If a node is not healthy within 10 s, the restart continues with the next. A node that fails to start ends it.
+ * If a node is not healthy within 10 s, the next node is restarted anyway. A failed start ends the rollout.
  */
 record RollingRestart(List<Node> order, Duration gap, Controls controls) implements Fault {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);

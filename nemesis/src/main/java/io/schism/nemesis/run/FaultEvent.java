@@ -39,7 +39,7 @@ public record FaultEvent(
         targets = List.copyOf(targets);
     }
 
-    /** Returns the fault's number in its plan. Lines start with the ID and the event, which scripts rely on. */
+    /** Returns the fault's number in its plan. Scripts rely on each JSON line starting with the ID and the event. */
     @JsonProperty
     public int id() {
         return planned.id();
@@ -57,7 +57,10 @@ public record FaultEvent(
         String event();
     }
 
-    /** The fault was planned. Emitted once per fault, before the run or, for targeted faults, when it is scheduled. */
+    /**
+     * The fault was planned. Emitted once per fault: before the run or, with {@code --faults targeted}, when the fault
+     * is scheduled.
+     */
     public record Planned(
             Duration at,
             Duration hold,

@@ -66,7 +66,7 @@ final class FaultEvents {
         event(fault, name, targets, new Skipped(reason));
     }
 
-    /** Records that a fault was certainly active but had no activity to affect. */
+    /** Records that a fault was certainly active but had no traffic to affect. */
     synchronized void idle(PlannedFault fault, String name, String reason) {
         unverified(fault, name, reason);
         injectedFamilies.add(fault.fault());
@@ -79,8 +79,8 @@ final class FaultEvents {
     }
 
     /**
-     * Records an injection that failed after it began destroying data. Listed first, because it may explain all other
-     * problems.
+     * Records an injection that failed after it began destroying data. The summary lists this problem first, because it
+     * may explain all the others.
      */
     synchronized void partiallyInjected(
             PlannedFault fault, long since, String name, List<Node> targets, String reason) {

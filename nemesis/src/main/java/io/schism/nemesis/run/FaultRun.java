@@ -47,7 +47,8 @@ final class FaultRun implements Runnable {
     private volatile List<Node> targets = List.of();
     private volatile boolean unhealed;
     /**
-     * Zero while no injection is running. An injection that timed out may continue, and is healed if it takes effect.
+     * Counts down to zero when the injection call returns, and is zero before the call starts. An injection that timed
+     * out may still be running, and is healed if it takes effect.
      */
     private volatile CountDownLatch injecting = new CountDownLatch(0);
     /**
@@ -194,8 +195,8 @@ final class FaultRun implements Runnable {
                 evidence(verification);
                 reported = verification;
             }
-            // Once verified, measure again only at the end of the hold. Retry if that fails, because a strobing clock
-            // is correct half of the time.
+            // Once the fault is verified, measure again only at the end of the hold time. Retry if that measurement
+            // fails, because a strobing clock shows the correct time half of the time.
             long remaining =
                     (verification.verified() || verification.idle() ? end : verifyDeadline) - System.nanoTime();
             long sleepNanos = verification.verified() ? remaining : Math.min(remaining, VERIFY_INTERVAL.toNanos());
@@ -218,7 +219,7 @@ final class FaultRun implements Runnable {
         } else if (reported == null && last.idle()) {
             events.idle(planned, name, last.message());
         } else if (reported == null) {
-            // The fault had nothing to affect, or the run ended first. Report that it did not happen.
+            // The fault had nothing to affect, or the run ended first. Report it as unverified.
             events.unverified(planned, name, "no measurable effect: " + last.message());
         } else {
             problem(Problem.Kind.NOT_VERIFIED, name + " ended before it was healed: " + last.message());
@@ -271,8 +272,8 @@ final class FaultRun implements Runnable {
 
     /**
      * Waits uninterruptibly until a timed-out injection has either failed, or taken effect and been healed. Until then
-     * it counts as active, so that other faults preserve a quorum and a majority with intact data. If the injection
-     * hangs forever, so does this thread; stopping the nemesis has its own timeout.
+     * the fault counts as active, so that other faults preserve a quorum and a majority with intact data. If the
+     * injection hangs forever, so does this thread; stopping the nemesis has its own timeout.
      */
     private void awaitInjection() {
         boolean interrupted = false;

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  */
 public enum FaultScenario {
     /**
-     * Isolates the leader so that the others elect a new one. Their earlier responses are delayed, and reach the stale
-     * leader before it learns of the new term.
+     * Isolates the leader so that the followers elect a new one. The followers' earlier responses are delayed, so they
+     * reach the stale leader before it learns of the new term.
      */
     ISOLATED_LEADER(
             Coverage.STALE_LEADER_READ,
@@ -26,8 +26,8 @@ public enum FaultScenario {
             new Step(400, 2500, "partition", "leader", Map.of())),
 
     /**
-     * Pauses the leader after the same partitions as {@link #KILLED_LEADER}. It resumes with requests and timers from
-     * an old term, and stays isolated briefly so that it cannot learn of the new one.
+     * Pauses the leader after the same partitions as in {@link #KILLED_LEADER}. The leader resumes with requests and
+     * timers from an old term, and stays isolated briefly so that it cannot learn of the new term.
      */
     PAUSED_LEADER(
             Coverage.STALE_LEADER,
@@ -38,9 +38,9 @@ public enum FaultScenario {
             Step.slowLinks(700, 1700).optional()),
 
     /**
-     * Cuts one follower off from the leader's last commits; that follower can still be the first candidate. Then drops
-     * the leader's outbound traffic and kills it, so it dies with unannounced commits and unreplicated entries. Slow
-     * links give clients time to query the new leader before it has committed anything.
+     * Partitions one follower from the leader, so that it misses the last commits but can still become the first
+     * candidate. Then drops the leader's outbound traffic and kills the leader, which dies with unannounced commits and
+     * unreplicated entries. Slow links give clients time to query the new leader before it has committed anything.
      */
     KILLED_LEADER(
             Coverage.WRITE_IN_FLIGHT,
@@ -68,8 +68,8 @@ public enum FaultScenario {
             new Step(400, 1500, "partition", "leader", Map.of()).optional()),
 
     /**
-     * Gradually delays the leader's inbound traffic, then drops its outbound traffic. Delayed responses keep arriving,
-     * so it considers itself leader for seconds after it was replaced.
+     * Delays the leader's inbound traffic more and more, then drops its outbound traffic. Delayed responses keep
+     * arriving, so the old leader still considers itself leader for seconds after it was replaced.
      */
     STALE_LEADER(
             Coverage.STALE_LEADER_READ,
@@ -82,8 +82,8 @@ public enum FaultScenario {
             new Step(6700, 4800, "partition", "leader-drop-outbound", Map.of())),
 
     /**
-     * Delays a follower's fsync, so that it is still writing entries when their leader is replaced. With five nodes, it
-     * is partitioned together with that leader.
+     * Delays a follower's fsync, so that the follower is still writing entries when the leader that sent them is
+     * replaced. With five nodes, the follower is partitioned into a minority together with that leader.
      */
     SLOW_FOLLOWER(
             Coverage.DISK_FAULT,
@@ -94,8 +94,8 @@ public enum FaultScenario {
     POWER_FAILURE(Coverage.WRITE_BEFORE_POWER_FAILURE, new Step(0, 300, "power", "all", Map.of())),
 
     /**
-     * Kills all nodes, losing all in-memory state. Used only if {@link #POWER_FAILURE}, which also does that, is
-     * unsupported.
+     * Kills all nodes, losing all in-memory state. {@link #POWER_FAILURE} also kills all nodes, so this scenario is
+     * used only where power failures are unsupported.
      */
     ALL_KILLED(Coverage.FULL_CLUSTER_STOP, new Step(0, 300, "kill", "all", Map.of()));
 
@@ -109,7 +109,7 @@ public enum FaultScenario {
         this.steps = List.of(steps);
     }
 
-    /** Returns the coverage item that this scenario is meant to produce. */
+    /** Returns the condition that this scenario is meant to provoke. */
     public Coverage coverage() {
         return coverage;
     }
@@ -128,7 +128,9 @@ public enum FaultScenario {
         return stopsAll() || this == KILLED_LEADER;
     }
 
-    /** Returns whether the scenario is too long for the first round, which must fit into 30 s. */
+    /**
+     * Returns whether the scenario is too long for the scheduler's first round of scenarios, which must fit into 30 s.
+     */
     boolean slow() {
         return this == STALE_LEADER || this == SLOW_FOLLOWER;
     }
@@ -153,7 +155,7 @@ public enum FaultScenario {
      * One fault of a scenario.
      *
      * @param afterMillis the start time, relative to the scenario's first fault
-     * @param required false if the step only widens the vulnerable window and can be skipped where unsupported
+     * @param required false if the step only makes a bug more likely to show, and can be skipped where unsupported
      */
     record Step(
             int afterMillis,

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Executes a fault plan alongside the workload. Each fault runs on its own thread, so faults can overlap and a slow one
- * does not delay the others. Calls into ports have timeouts. If a nemesis thread dies, all faults are healed.
+ * does not delay the others. Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
  *
  * <p>Each instance serves one run. Call {@link #start} once; {@link #stop} and {@link #close} are idempotent and
  * thread-safe.
@@ -97,8 +97,8 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Dispatches each fault relative to when the previous one took effect. Finding the leader can be slow, which would
-     * otherwise reorder them.
+     * Dispatches each fault relative to when the previous one took effect. Finding the leader can be slow, so fixed
+     * start times could reorder the faults.
      */
     private void dispatchInOrder(Plan plan) {
         Duration late = Duration.ZERO;
@@ -226,7 +226,10 @@ public final class Nemesis implements AutoCloseable {
         thread.start();
     }
 
-    /** Joins a thread uninterruptibly, so that an interrupt cannot cut healing short. Returns whether one occurred. */
+    /**
+     * Joins a thread uninterruptibly, so that an interrupt cannot cut healing short. Returns whether the calling thread
+     * was interrupted.
+     */
     private static boolean joinUninterruptibly(Thread thread, long deadline) {
         boolean interrupted = false;
         long remaining = deadline - System.nanoTime();

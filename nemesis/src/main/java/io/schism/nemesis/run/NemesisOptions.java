@@ -7,11 +7,11 @@ import java.time.Duration;
  * attempts, and a 10 s grace period for a fault that shows no effect yet, because its node may still be starting on a
  * busy machine. Immutable.
  *
- * @param injectTimeout the timeout for choosing targets and, separately, for injecting; a fault may extend the latter
+ * @param injectTimeout the timeout for choosing targets and, separately, for injecting; a fault may add time to inject
  * @param verifyTimeout the timeout for one measurement
  * @param healTimeout the timeout for one healing attempt
  * @param healRetryTimeout how long to retry healing; some faults need a quorum and must wait for other faults to end
- * @param verifyGracePeriod how long to extend the hold of a fault that shows no effect yet
+ * @param verifyGracePeriod how long past its hold time to keep a fault active that shows no effect yet
  */
 public record NemesisOptions(
         Duration injectTimeout,

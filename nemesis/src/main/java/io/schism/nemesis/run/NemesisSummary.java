@@ -40,7 +40,7 @@ public record NemesisSummary(
      * @param family the family, such as {@code kill}
      * @param name the label, such as {@code kill@one}, or the display name once targets were chosen
      * @param injected true if the fault was injected without a measurable effect, false if it was skipped
-     * @param reason the reason
+     * @param reason why the fault was skipped or had no effect
      */
     public record Missed(String family, String name, boolean injected, String reason) {}
 
@@ -72,7 +72,10 @@ public record NemesisSummary(
         return missed.stream().filter(Missed::injected).count();
     }
 
-    /** Returns why the family's first fault was missed. Empty if any of its faults happened or none was planned. */
+    /**
+     * Returns why the family's first fault was skipped or had no effect. Empty if the family is among
+     * {@code injectedFamilies} or none of its faults was planned.
+     */
     public Optional<String> missedReason(String family) {
         return injectedFamilies.contains(family)
                 ? Optional.empty()

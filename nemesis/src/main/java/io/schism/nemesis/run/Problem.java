@@ -24,7 +24,10 @@ public record Problem(
     public enum Kind {
         /** The fault could not be injected. */
         NOT_INJECTED("not-injected"),
-        /** The injection failed after it began destroying data. Later behavior does not count against the system. */
+        /**
+         * The injection failed after it began destroying data. Later anomalies are not attributed to the system under
+         * test.
+         */
         PARTIALLY_INJECTED("partially-injected"),
         /** The fault was verified at first, but was no longer in effect when it was due to be healed. */
         NOT_VERIFIED("not-verified"),

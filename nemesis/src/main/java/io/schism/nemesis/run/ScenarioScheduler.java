@@ -33,13 +33,16 @@ public final class ScenarioScheduler {
     /** The value of {@code --faults} that selects targeted faults. */
     public static final String ID = "targeted";
 
-    /** The number of rounds that use coverage feedback. Computing it gets slower as the history grows. */
+    /** The number of rounds that use {@link Feedback}, which gets slower to compute as the history grows. */
     private static final int COUNTED_ROUNDS = 4;
 
     private static final Duration QUIET = Duration.ofSeconds(2);
     private static final Duration ROUND = Duration.ofSeconds(28);
 
-    /** Time reserved at the end of the run for the full-cluster stop. The final reads reveal any lost writes. */
+    /**
+     * Time reserved at the end of the run for the scenario that stops all nodes. The workload's final reads then reveal
+     * any lost writes.
+     */
     private static final Duration FINAL_SCENARIO_RESERVE = Duration.ofSeconds(2);
 
     /** Maximum wait for a restarting node. Without the wait, the next scenario would break the quorum. */
@@ -66,7 +69,7 @@ public final class ScenarioScheduler {
 
     /** Feedback from the run's history so far. Called on a nemesis thread. */
     public interface Feedback {
-        /** Returns the coverage items that the run can observe but that have not occurred yet. */
+        /** Returns the coverage conditions that this run can detect but that have not occurred yet. */
         Set<Coverage> missing();
 
         /** Returns whether, since the given run time, a node has responded while its data could have been stale. */
@@ -113,7 +116,8 @@ public final class ScenarioScheduler {
     }
 
     /**
-     * Returns the deadline for recovering from the scenario that just ended, leaving time for the full-cluster stop.
+     * Returns how long the cluster may take to recover from the scenario that just ended, as a time since the start of
+     * the run. Leaves time for the scenario that stops all nodes.
      */
     Duration recoveryDeadline(Duration now) {
         return Collections.min(
@@ -121,8 +125,8 @@ public final class ScenarioScheduler {
     }
 
     /**
-     * Returns the deadline for a scenario to end. Reserves time for the full-cluster stop even if other scenarios ran
-     * late.
+     * Returns the time by which a scenario must end. If a whole round fits into the run, the last seconds are reserved
+     * for the scenario that stops all nodes, even if other scenarios ran late.
      */
     private Duration deadline(boolean stopsAll) {
         if (!fitsWholeRound()) {
@@ -175,8 +179,8 @@ public final class ScenarioScheduler {
                 .thenComparing(FaultScenario::stopsAll)
                 // A short run fits only a few scenarios, so start with the one that finds the most bugs.
                 .thenComparing(scenario -> scenario != FaultScenario.ISOLATED_LEADER || fitsWholeRound())
-                // Restarts can be slow, so kill the leader late, except in short runs, which would then never reach the
-                // kill.
+                // Restarts can be slow, so kill the leader late in the round. Short runs are exempt, because they would
+                // end before the kill.
                 .thenComparing(scenario -> scenario == FaultScenario.KILLED_LEADER && fitsWholeRound()));
         scenarios.stream()
                 .filter(scenario -> missing.contains(scenario.coverage()) && !scenario.slow())

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Calls a port on a separate thread with a timeout, so that a hung call cannot keep other faults from being healed. */
+/**
+ * Runs a call to the cluster on a separate thread with a timeout, so that a hung call cannot keep other faults from
+ * being healed.
+ */
 final class TimedCall {
     private TimedCall() {}
 
@@ -53,7 +56,8 @@ final class TimedCall {
     }
 
     /**
-     * Abandons the call unless it has just completed. Discarding that result would leave a fault that is never healed.
+     * Abandons the call, unless it has just completed, in which case its result is returned. Discarding the result of a
+     * completed injection would leave a fault that is never healed.
      */
     private static <T> T abandon(
             String description, CompletableFuture<T> future, Thread thread, FaultException failure) {

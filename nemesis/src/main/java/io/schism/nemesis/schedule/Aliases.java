@@ -155,8 +155,9 @@ public final class Aliases {
     }
 
     /**
-     * Translates a command line, with or without the leading {@code ./schism}. The arguments of the user's own program
-     * and the options of the {@code maelstrom} command, which are Maelstrom's, are left alone.
+     * Translates the aliases in a command line, with or without the leading {@code ./schism}. Leaves unchanged the
+     * arguments that are passed on to the user's own program, and the options of the {@code maelstrom} command, which
+     * belong to Maelstrom.
      */
     public static List<String> commandLine(List<String> args) {
         int command = commandIndex(args);

@@ -22,11 +22,11 @@ public record PlannedFault(
     /** The parameter that names a {@link Target}. */
     public static final String TARGET = "target";
 
-    /** Names the target nodes explicitly, for hand-written plans. */
+    /** The parameter that names the target nodes explicitly, for hand-written plans. */
     public static final Parameter<String> NODES =
             Parameter.text("nodes", "", "the nodes to target, such as n2,n3; if empty, they are chosen at random");
 
-    /** Skips the fault if it would break the quorum. Accepted by every fault. */
+    /** The parameter that skips the fault if it would break the quorum. Accepted by every fault. */
     public static final Parameter<Boolean> KEEP_QUORUM = Parameter.choice(
             "keepQuorum",
             "false",

@@ -43,7 +43,8 @@ public final class Schedule {
                     variant.instantaneous() ? Duration.ZERO : between(options.shortestHold(), options.longestHold());
             Duration remaining = end.minus(at);
             if (hold.compareTo(remaining) > 0) {
-                // Drop a fault whose hold would be too short to matter, unless it is the run's only fault.
+                // Drop a fault if too little time remains for the shortest hold time, unless it is the run's only
+                // fault.
                 if (!faults.isEmpty() && remaining.compareTo(options.shortestHold()) < 0) {
                     break;
                 }
@@ -91,8 +92,8 @@ public final class Schedule {
     }
 
     /**
-     * Picks the variants of a family so that every second one forces an election, if the family has such variants. Most
-     * bugs surface during leader changes, and only 4 of 15 partitions would cause one.
+     * Picks the variants of a family so that every second pick forces an election, if the family has such variants.
+     * Most bugs surface during leader changes, but only 4 of the 15 partition variants force an election.
      */
     private static final class Variants {
         private final Deck<AvailableFaults.Variant> forcingElection;
@@ -117,8 +118,8 @@ public final class Schedule {
     }
 
     /**
-     * Deals every element once in random order, then reshuffles. With independent draws, one in five 30 s runs would
-     * miss a family.
+     * Deals every element once in random order, then reshuffles. With independent random draws, one in five 30 s runs
+     * would never inject one of the requested fault families.
      */
     private static final class Deck<T> {
         private final List<T> cards;

@@ -31,7 +31,9 @@ public interface AdminControl {
      */
     String perform(Action action, Node node);
 
-    /** Returns why leadership transfer is unsupported, with a hint, or empty. Called before the run. */
+    /**
+     * Returns why leadership transfer is unsupported, with a hint, or empty if it is supported. Called before the run.
+     */
     default Optional<String> transferUnsupportedReason() {
         return Optional.empty();
     }

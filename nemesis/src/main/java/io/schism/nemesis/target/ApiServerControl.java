@@ -4,7 +4,8 @@ import io.schism.nemesis.target.ProcessControl.State;
 import java.util.Optional;
 
 /**
- * Controls the API servers between clients and nodes. A server that exits is restarted as a new process. Thread-safe.
+ * Controls the Kubernetes API servers between clients and nodes. A server that exits is restarted as a new process.
+ * Thread-safe.
  */
 public interface ApiServerControl {
 

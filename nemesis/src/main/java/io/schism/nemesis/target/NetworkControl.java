@@ -26,8 +26,8 @@ public interface NetworkControl {
     }
 
     /**
-     * Describes the packet fault mechanism in use and why it was chosen, for {@code doctor}. Empty if there is no
-     * choice.
+     * Describes the mechanism that injects packet faults and why it was chosen, for the {@code doctor} command. Empty
+     * if the environment has only one mechanism.
      */
     default Optional<String> mechanism() {
         return Optional.empty();

@@ -30,10 +30,12 @@ public interface UpgradeControl {
      */
     void begin();
 
-    /** Sets which of the two versions a dead node runs after its next start. The node keeps its data. */
+    /** Sets whether a dead node runs the old or the new version after its next start. The node keeps its data. */
     void install(Node node, String version);
 
-    /** Makes the new version the default for every node that starts, and the old version of the next change. */
+    /**
+     * Makes the new version the default for every node that starts. The next version change starts from this version.
+     */
     void commit();
 
     /**

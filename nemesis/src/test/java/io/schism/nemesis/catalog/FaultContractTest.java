@@ -73,7 +73,7 @@ class FaultContractTest {
         assertThat(fault.name()).contains("n4");
     }
 
-    /** Seeded-bug test: with no-op ports, a fault must either fail to inject or fail its verification. */
+    /** Seeded-bug test: if the controls do nothing, a fault must either fail to inject or fail its verification. */
     @ParameterizedTest
     @MethodSource("variants")
     void isNotVerifiedWhenPortsDoNothing(String label) {

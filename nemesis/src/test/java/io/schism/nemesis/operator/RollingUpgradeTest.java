@@ -96,7 +96,7 @@ class RollingUpgradeTest {
                 .isExactlyInstanceOf(FaultException.class);
     }
 
-    /** Returns the cluster's control, which runs {@code before} ahead of each call of the named method. */
+    /** Wraps the cluster's upgrade control so that {@code before} runs ahead of each call of the named method. */
     private UpgradeControl intercept(String name, Runnable before) {
         return (UpgradeControl) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {UpgradeControl.class}, (proxy, method, arguments) -> {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class NemesisTest {
     private static final Duration LONG = Duration.ofSeconds(50);
     private static final Duration SHORT = Duration.ofMillis(50);
-    /** A hold long enough for a second measurement, even on a busy machine. */
+    /** A hold time long enough for the fault to be verified a second time, even on a busy machine. */
     private static final Duration TWO_MEASUREMENTS = Duration.ofSeconds(2);
 
     private final SimulatedCluster cluster = new SimulatedCluster(3);
@@ -580,7 +580,7 @@ class NemesisTest {
                 latch.await();
                 return;
             } catch (InterruptedException e) {
-                // Ignore the interrupt on purpose, like a misbehaving port.
+                // Ignore the interrupt on purpose, like a control that hangs.
                 Thread.onSpinWait();
             }
         }

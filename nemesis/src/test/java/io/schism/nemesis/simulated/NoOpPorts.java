@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A cluster whose ports accept every call but do nothing, like firewall rules in the wrong network namespace. */
+/** A cluster whose controls accept every call but do nothing, like firewall rules in the wrong network namespace. */
 public final class NoOpPorts {
     private final SimulatedCluster cluster;
 

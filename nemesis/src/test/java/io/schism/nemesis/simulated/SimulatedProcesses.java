@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 
 /**
  * Simulates processes; every start assigns a new pid. Pausing or resuming a dead process throws, to catch careless
- * callers. So does any action on an interrupted thread, as with real ports that block.
+ * callers. Any action on an interrupted thread also throws, as the blocking calls of a real process control would.
  */
 public final class SimulatedProcesses implements ProcessControl {
     private final Map<Node, State> states = new ConcurrentHashMap<>();

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The directory of one campaign, such as {@code RUNS/night/2026-12-17/}. It holds {@code night.jsonl} (one line per
- * run), the runs and the reports. All paths in it are relative, so it can be moved or archived. Only one process may
- * use it at a time.
+ * The directory of one campaign (the series of runs made by the {@code nightly} command), such as
+ * {@code RUNS/night/2026-12-17/}. It holds {@code night.jsonl} (one line per run), the runs and the reports. All paths
+ * in it are relative, so it can be moved or archived. Only one process may use it at a time.
  */
 public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "night";
@@ -38,7 +38,7 @@ public final class CampaignDirectory {
         this.path = path;
     }
 
-    /** Returns the directory of the campaign that began on this day. It is created on the first write. */
+    /** Returns the directory of the campaign that began on this day. The directory is created on the first write. */
     public static CampaignDirectory of(Path runs, LocalDate day) {
         return new CampaignDirectory(runs.toAbsolutePath()
                 .normalize()
@@ -56,7 +56,10 @@ public final class CampaignDirectory {
         return new CampaignDirectory(directory.toAbsolutePath().normalize());
     }
 
-    /** Returns the campaign day of an instant. Times before noon belong to the previous day. */
+    /**
+     * Returns the date under which a campaign that starts at this instant is filed. Times before noon belong to the
+     * previous day.
+     */
     public static LocalDate dayOf(Instant moment) {
         return LocalDateTime.ofInstant(moment, ZoneId.systemDefault())
                 .minusHours(NOON)
@@ -64,7 +67,7 @@ public final class CampaignDirectory {
     }
 
     /**
-     * Returns the day of the campaign that these parts belong to.
+     * Returns the day of a campaign that was split into parts, given the directory of each part.
      *
      * @throws IllegalArgumentException if a part has no runs, or the parts belong to different campaigns
      */

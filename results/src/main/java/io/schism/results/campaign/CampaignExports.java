@@ -120,7 +120,7 @@ final class CampaignExports {
         return text.toString();
     }
 
-    /** Escapes Markdown and HTML, and breaks mentions, which would notify strangers. */
+    /** Escapes Markdown and HTML, and defuses {@code @name} mentions, which would notify GitHub users. */
     static String escapeMarkdown(String text) {
         return text.replaceAll("\\s+", " ")
                 .replaceAll("[\\\\`*_{}\\[\\]#|~!]", "\\\\$0")

@@ -23,7 +23,7 @@ import org.apache.commons.statistics.distribution.BetaDistribution;
 public final class CampaignReport {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    /** The significance level of the failure-rate bound. */
+    /** The significance level of the upper confidence bound on the failure rate. */
     private static final double SIGNIFICANCE_LEVEL = 0.05;
 
     private final String day;
@@ -59,7 +59,10 @@ public final class CampaignReport {
         this.comparisons = new Comparisons(day, all, earlier);
     }
 
-    /** Returns the representative run of each new, unrecognized failure kind that has not been shrunk yet. */
+    /**
+     * Returns one run to shrink for each failure kind that is new in this campaign, matches no known bug, and has not
+     * been shrunk yet.
+     */
     public List<CampaignRun> toShrink() {
         return kinds.stream()
                 .filter(kind ->
@@ -78,8 +81,8 @@ public final class CampaignReport {
     }
 
     /**
-     * Returns invalid if there is a failure that is not accepted. Otherwise returns unknown if a run was inconclusive
-     * or is missing, or if the canary was not detected.
+     * Returns invalid if there is a failure other than an accepted known bug. Otherwise returns unknown if a run was
+     * inconclusive or is missing, or if the canary's seeded bug was not detected, and valid in all other cases.
      */
     public Verdict verdict() {
         if (kinds.stream().anyMatch(kind -> !kind.accepted())) {
@@ -93,7 +96,7 @@ public final class CampaignReport {
                 : Verdict.VALID;
     }
 
-    /** Returns whether the canary was detected on every machine that took part in the campaign. */
+    /** Returns whether the canary's seeded bug was detected on every machine that took part in the campaign. */
     boolean canaryDetected() {
         Map<String, List<CampaignRun>> machines = canaries.stream().collect(Collectors.groupingBy(CampaignRun::target));
         return !machines.isEmpty()
@@ -181,7 +184,7 @@ public final class CampaignReport {
         return missing;
     }
 
-    /** Returns one row per workload and target without failures. */
+    /** Returns one row for each combination of workload and target that had no failures. */
     List<PassingGroup> passing() {
         Map<String, List<CampaignRun>> groups = runs.stream()
                 .collect(Collectors.groupingBy(
@@ -237,10 +240,10 @@ public final class CampaignReport {
                 .toList();
     }
 
-    /** A coverage item, with its total count and the number of runs in which it occurred. */
+    /** A coverage condition, with its total count and the number of runs in which it occurred. */
     record CoverageRow(String item, long count, long runs) {}
 
-    /** Returns the coverage summed over all runs, most frequent item first. */
+    /** Returns the coverage summed over all runs, most frequent condition first. */
     List<CoverageRow> coverageRows() {
         Map<String, List<Double>> counted = new TreeMap<>();
         runs.forEach(run -> run.metrics()

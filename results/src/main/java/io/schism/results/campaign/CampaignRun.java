@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * One run of a campaign: a line of {@code night.jsonl}. Immutable.
  *
  * @param number its 1-based number in the campaign's plan; 0 for a canary
- * @param target the target, that is, system and environment: {@code etcd 3.4.23, local}
+ * @param target the system and environment under test: {@code etcd 3.4.23, local}
  * @param workload the workload name
  * @param faults the requested faults, in {@code --faults} syntax
  * @param arguments the command line that repeats the run, starting at the subcommand
@@ -93,11 +93,14 @@ public record CampaignRun(
     public static final String P99 = "p99Ms";
     /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
     public static final String OUTAGE = "outageMs";
-    /** The fraction of calls unaffected by any fault that no node served; absent if there were too few such calls. */
+    /**
+     * The fraction of calls that no node served, among the calls that no fault affected. Absent if too few calls were
+     * unaffected.
+     */
     public static final String ERRORS = "errorsWithoutFault";
-    /** Prefix of the metrics that count a coverage item; its id follows. */
+    /** The prefix of the metrics that count a {@link Coverage} condition. The condition's id follows it. */
     private static final String COVERAGE = "coverage.";
-    /** The prefix used by campaigns written before coverage items had ids. */
+    /** The prefix that older releases used instead of {@link #COVERAGE}. */
     private static final String LEGACY_COVERAGE = "exposed to ";
 
     public CampaignRun {
@@ -161,7 +164,7 @@ public record CampaignRun(
         return metrics;
     }
 
-    /** Returns the coverage item that a metric counts, or empty if it is another kind of metric. */
+    /** Returns the coverage condition that a metric counts, or empty if it is another kind of metric. */
     static Optional<Coverage> coverage(String metric) {
         return Stream.of(COVERAGE, LEGACY_COVERAGE)
                 .filter(metric::startsWith)

@@ -173,8 +173,8 @@ final class Comparisons {
     }
 
     /**
-     * Returns the two-sided p-value that the value comes from the same distribution as the others. Needs at least two
-     * others.
+     * Returns the two-sided p-value of the hypothesis that {@code value} comes from the same distribution as
+     * {@code others}, which must have at least two elements.
      */
     static double pValue(double value, double[] others) {
         double[] logs = Arrays.stream(others).map(Math::log1p).toArray();

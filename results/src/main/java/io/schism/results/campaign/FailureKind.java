@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
  * @param workloads the workloads of the failing runs
  * @param times the number of failing runs
  * @param totalRuns the number of all runs of these workloads on this target
- * @param before the day of the first earlier campaign that found it, or empty
- * @param steps the steps to reproduce it manually, or empty
+ * @param before the day of the first campaign that found this failure, or empty if it is new in this campaign
+ * @param steps the steps to reproduce the failure manually, or empty
  * @param picture the representative run's diagram as a data URI, or empty
- * @param accepted whether it is a known bug that does not make the campaign invalid
+ * @param accepted whether the failure is a known bug that does not make the campaign invalid
  */
 record FailureKind(
         CampaignRun representative,
@@ -38,7 +38,7 @@ record FailureKind(
 
     private static final String PICTURE = "picture.svg";
 
-    /** Groups the failing runs by kind: new and unrecognized kinds first, accepted ones last. */
+    /** Groups the failing runs by kind. New kinds that match no known bug come first, and accepted known bugs last. */
     static List<FailureKind> of(
             Path directory, List<CampaignRun> runs, Map<String, String> firstSeen, List<String> accepted) {
         Map<String, List<CampaignRun>> failures = runs.stream()
@@ -146,7 +146,7 @@ record FailureKind(
                     ? ""
                     : SvgImage.dataUri(Files.readString(picture)).orElse("");
         } catch (IOException e) {
-            return ""; // optional: the run's report also shows it
+            return ""; // the diagram is optional here, because the run's report also shows it
         }
     }
 }

@@ -18,7 +18,7 @@ final class AbbreviatedResponse {
      *
      * @param shown the call as it appears in the evidence
      * @param fullResponse the full response, or null if unknown
-     * @param details the evidence's details; {@code element} is the element in question
+     * @param details the evidence's details, whose {@code element} entry is the element that the violation is about
      */
     static String describe(
             RecordedCall shown, @Nullable Operation fullResponse, Map<String, @Nullable Object> details) {

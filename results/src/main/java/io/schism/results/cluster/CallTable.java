@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * active at the time.
  */
 final class CallTable {
-    /** The maximum number of calls shown. The offending call and the latest ones are kept. */
+    /** The maximum number of calls shown. If there are more, the offending call and the latest calls are kept. */
     private static final int MAX_CALLS = 8;
 
     private static final int MAX_TEXT_LENGTH = 100;

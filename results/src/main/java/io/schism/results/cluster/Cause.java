@@ -27,7 +27,7 @@ public record Cause(Rule rule, String description, long from) {
         LEASES_AFTER_PARTITION,
         /** Leases renewed at a new leader expired when the paused old leader resumed. */
         LEASES_AFTER_PAUSE,
-        /** A fragment of a cause that is still being built. */
+        /** Not a rule: marks a partial cause that has not been assigned its rule yet. */
         PART
     }
 
@@ -47,7 +47,10 @@ public record Cause(Rule rule, String description, long from) {
                 .toList();
     }
 
-    /** Returns the cause from the first rule whose preconditions all hold. No cause is better than a wrong one. */
+    /**
+     * Returns the cause from the first rule whose preconditions all hold, or empty if there is none. Reporting no cause
+     * is preferable to guessing a wrong one.
+     */
     static Optional<Cause> of(CauseContext context) {
         if (!Set.of("", "pinned").contains(context.setting("client"))) {
             return Optional.empty(); // responses cannot be attributed to nodes

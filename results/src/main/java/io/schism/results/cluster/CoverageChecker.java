@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the {@link Coverage} of a run. Its own verdict is always valid. The details map each {@link Coverage#id()}
- * to a count, or to null if the run cannot observe that item.
+ * to a count, or to null if the run lacks the data to detect that condition.
  *
  * @param info the run's parameters
  * @param faults the faults of the run
@@ -36,7 +36,7 @@ public record CoverageChecker(
         List<RoleChange> roles,
         @Nullable Long snapshots) implements Checker {
     private static final String NAME = "coverage";
-    /** The number of items that a summary lists by name. */
+    /** The number of coverage conditions that a summary lists by name. */
     private static final int MAX_LISTED = 3;
 
     @Override
@@ -56,7 +56,10 @@ public record CoverageChecker(
         return new CoverageCounter(new RunRecord(info, history, faults, null, List.of(), roles), snapshots).counts();
     }
 
-    /** Returns the items that the run can observe but that have not occurred. The run may still be in progress. */
+    /**
+     * Returns the coverage conditions that the run can detect but that have not occurred. The run may still be in
+     * progress.
+     */
     public Set<Coverage> uncovered(History history) {
         return count(history).entrySet().stream()
                 .filter(counts -> Long.valueOf(0).equals(counts.getValue()))
@@ -70,8 +73,8 @@ public record CoverageChecker(
     }
 
     /**
-     * Returns the coverage in the result of a whole run, in the order of {@link Coverage}. An item that the run could
-     * not observe maps to null. Accepts legacy keys and ignores unknown ones.
+     * Returns the coverage counts stored in the result of a whole run, in the order of {@link Coverage}. A condition
+     * that the run could not detect maps to null. Accepts legacy keys and ignores unknown ones.
      */
     public static Map<Coverage, @Nullable Long> counts(@Nullable CheckResult run) {
         Map<Coverage, @Nullable Long> counts = new EnumMap<>(Coverage.class);
@@ -86,7 +89,10 @@ public record CoverageChecker(
         return counts;
     }
 
-    /** Returns the items that did not occur and those that cannot be observed, as up to two phrases. */
+    /**
+     * Returns up to two phrases: one lists the conditions that did not occur, the other those that the run could not
+     * detect.
+     */
     public static List<String> gaps(Map<Coverage, @Nullable Long> counts) {
         List<String> missed = new ArrayList<>();
         List<String> unobservable = new ArrayList<>();

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that count each {@link Coverage} item. A rule counts only what the recorded run proves.
+ * Counts how often each {@link Coverage} condition occurred in a run. Counts only occurrences that the recorded run
+ * proves.
  */
 final class CoverageCounter {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -74,7 +75,9 @@ final class CoverageCounter {
         return call.attempted() && call.errorKind() != ErrorKind.NOT_SENT;
     }
 
-    /** Returns how often each item occurred, or null if this run cannot observe it. */
+    /**
+     * Returns how often each condition occurred. The count is null if this run lacks the data to detect the condition.
+     */
     Map<Coverage, @Nullable Long> counts() {
         boolean leaders = !run.roles().isEmpty();
         boolean nodes = run.info().hasPinnedClients();
@@ -191,7 +194,10 @@ final class CoverageCounter {
         return changes;
     }
 
-    /** A stale leader, starting when another node became leader of a later term. */
+    /**
+     * A leader that was superseded while it still considered itself leader. {@code from} is the time at which another
+     * node became leader of a later term.
+     */
     private record StaleLeader(Leadership leadership, long from) {}
 
     private List<StaleLeader> staleLeaders() {
@@ -205,7 +211,10 @@ final class CoverageCounter {
         return staleLeaders;
     }
 
-    /** Counts reads at a stale leader. A paused leader receives pending reads on resuming, before it steps down. */
+    /**
+     * Counts reads at a stale leader. This includes reads pending at a paused leader, which receives them when it
+     * resumes, before it steps down.
+     */
     private long readsAtStaleLeader() {
         List<StaleLeader> staleLeaders = staleLeaders();
         return reads.stream()
@@ -246,7 +255,10 @@ final class CoverageCounter {
                 .count();
     }
 
-    /** Counts reads at a node with all inbound links cut, after a write that it cannot know of was acknowledged. */
+    /**
+     * Counts reads at a node whose inbound peer links are all cut, sent after another node acknowledged a write that
+     * the isolated node cannot have received.
+     */
     private long readsAtIsolatedNode() {
         Set<RecordedCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
         for (FaultWindow fault : faults) {
@@ -321,7 +333,10 @@ final class CoverageCounter {
         return named != null ? named : String.valueOf(completion.key());
     }
 
-    /** Counts watches that delivered events again after their node was unavailable. A compacted watch starts anew. */
+    /**
+     * Counts watches that delivered events again after their node was unavailable. A watch that restarts because its
+     * revision was compacted does not count.
+     */
     private long watchesResumed() {
         Set<Integer> interrupted = new HashSet<>();
         Set<Integer> established = new HashSet<>();
@@ -352,7 +367,10 @@ final class CoverageCounter {
                         .anyMatch(changes -> changes instanceof List<?> list && !list.isEmpty());
     }
 
-    /** Counts the reads and writes that a node served in the second after one of these faults let it run again. */
+    /**
+     * Counts the reads and writes that a node served within 1 s of resuming or restarting after a fault that matches
+     * {@code stop}.
+     */
     private long responsesAfter(Predicate<FaultWindow> stop) {
         List<FaultWindow> stops = faults.stream().filter(stop).toList();
         return calls.stream()

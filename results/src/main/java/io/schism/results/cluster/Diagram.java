@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster timeline that {@code cluster.js} draws, with one row per node. It is independent of runs, so simulations
- * and lessons use it too. Times are in nanoseconds since the start. Immutable.
+ * The cluster timeline that {@code cluster.js} draws, with one row per node. It does not depend on a recorded run, so
+ * simulations and tutorial lessons use it too. Times are in nanoseconds since the start. Immutable.
  *
  * @param end the end of the timeline
  * @param nodes the nodes, from top to bottom
@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Diagram(
         long end, List<Node> nodes, List<Partition> partitions, List<Call> calls, List<Message> messages) {
-    /** The maximum number of calls drawn individually. Beyond it, calls far from notable times are only counted. */
+    /**
+     * The maximum number of calls drawn individually. If there are more, only calls near notable times, such as the
+     * violation or an election, are drawn; the others are only counted.
+     */
     private static final int MAX_CALLS = 8_000;
 
     private static final int INTERVALS = 600;
@@ -121,7 +124,10 @@ public record Diagram(
         return object;
     }
 
-    /** Returns the ranges in which every call is drawn: the whole run, or as many notable times as fit the limit. */
+    /**
+     * Returns the time ranges in which every call is drawn: the whole run if it has at most {@link #MAX_CALLS} calls,
+     * otherwise windows around as many notable times as fit that limit.
+     */
     private List<long[]> detailedRanges(List<Long> notable) {
         if (calls.size() <= MAX_CALLS) {
             return List.of(new long[] {0, end});

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains why a lease expired although it was renewed in time. */
 final class LeaseExpiryCause {
-    /** The time for which a rejoined leader may still send pending revocations; etcd waits 7 s for each. */
+    /**
+     * How long after rejoining a stale leader may still send pending lease revocations. etcd waits 7 s for each
+     * revocation.
+     */
     private static final long REVOCATION_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The time a rejoined leader needs to step down and stop expiring leases. */
@@ -33,8 +36,8 @@ final class LeaseExpiryCause {
     }
 
     /**
-     * Detects a lease that a stale leader revoked. The leader was partitioned or paused while the lease was renewed at
-     * its successor. It saw no renewal, so it expired the lease when it rejoined.
+     * Detects a lease that a stale leader revoked. The old leader was partitioned or paused while the lease was renewed
+     * at the new leader. Having seen no renewal, the old leader expired the lease when it rejoined.
      */
     Optional<Cause> revokedByStaleLeader() {
         Optional<RecordedCall> renewal = renewals().max(Comparator.comparingLong(Violation::end));
@@ -52,8 +55,8 @@ final class LeaseExpiryCause {
     }
 
     /**
-     * Returns the grants and renewals of the lease. The lease checker's evidence includes them. The store checker's has
-     * only a write with the lease, so they are looked up in the history.
+     * Returns the grants and renewals of the lease. Evidence of {@code expired-early} includes them. Evidence of
+     * {@code lease-expired-early} has only a write that used the lease, so they are looked up in the history.
      */
     private Stream<RecordedCall> renewals() {
         List<RecordedCall> evidenceCalls = context.violation().calls();
@@ -117,7 +120,8 @@ final class LeaseExpiryCause {
     }
 
     /**
-     * Returns whether the lease was unexpired by the old leader's clock when it rejoined, which rules that leader out.
+     * Returns whether, by the old leader's own clock, the lease had not yet expired when that leader rejoined. If so,
+     * the old leader cannot have revoked it.
      */
     private boolean unexpiredAtRejoin(LeaderInterval next, long rejoinedAt) {
         return renewals()

@@ -83,7 +83,7 @@ final class LostLockCause {
                 .findFirst();
     }
 
-    /** Returns whether the acquisition issued the fencing token that the other call used. */
+    /** Returns whether {@code acquired} returned the fencing token that {@code use} presented. */
     private static boolean issuedTokenOf(RecordedCall acquired, RecordedCall use) {
         return acquired.invocation().process() == use.invocation().process()
                 && use.completion() != null

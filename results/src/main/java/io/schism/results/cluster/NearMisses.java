@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds reads that a node served while it was partitioned from the majority, and so could not confirm with a quorum.
- * Such a read is not a violation unless a newer write exists, but a longer fault may turn it into one. Stateless.
+ * Finds near misses: reads that a node served while it was partitioned from the majority, and so could not confirm with
+ * a quorum. Such a read is not a violation unless a newer write exists, but a longer fault may turn it into one.
+ * Stateless.
  */
 public final class NearMisses {
-    /** The margin before the recorded heal time in which a partition may already have ended. */
+    /** Reads this close to the recorded heal time are ignored, because the partition may already have ended. */
     private static final long HEAL_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private NearMisses() {}

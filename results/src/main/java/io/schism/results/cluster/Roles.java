@@ -47,15 +47,18 @@ final class Roles {
         return fault.fault().equals("restart") || fault.fault().equals("restore");
     }
 
-    /** Returns when the injection began. Its nodes may be dead from then on, well before the fault is recorded. */
+    /**
+     * Returns when the fault's injection began. Its targets may be dead from then on, well before the fault is recorded
+     * as active.
+     */
     static long injectionStart(FaultWindow fault) {
         Double injection = fault.injectionMillis();
         return CauseContext.begun(fault) - (injection == null ? 0 : (long) (injection * 1e6));
     }
 
     /**
-     * Returns whether a fault that takes a node down may have ended the role that the node took at this time. A process
-     * survives a pause and a hung disk; it may crash on a full or read-only disk.
+     * Returns whether a fault that takes a node down may have ended the Raft role that the node assumed at
+     * {@code roleTaken}. A process survives a pause and a hung disk, but may crash on a full or read-only disk.
      */
     static boolean mayEnd(FaultWindow fault, long roleTaken) {
         boolean survives = pauses(fault)
@@ -93,7 +96,7 @@ final class Roles {
         return spans.getOrDefault(node, List.of());
     }
 
-    /** Returns the term that this node led throughout the given period, if any. */
+    /** Returns the node's leadership span that covers the whole given period, if any. */
     Optional<Span> leaderSpan(String node, long from, long to) {
         return of(node).stream()
                 .filter(span -> span.role() == Role.LEADER && span.from() <= from && span.to() >= to)
@@ -101,8 +104,8 @@ final class Roles {
     }
 
     /**
-     * Returns the first leader of a later term. Ignores leaders after a restore, since terms are not comparable across
-     * one.
+     * Returns the first leader of a later term than {@code old}. Ignores leaders elected after a snapshot restore,
+     * because terms from before and after a restore are not comparable.
      */
     Optional<LeaderInterval> successorOf(Span old) {
         return leaderIntervals().stream()

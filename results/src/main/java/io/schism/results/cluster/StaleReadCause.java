@@ -26,8 +26,8 @@ final class StaleReadCause {
     }
 
     /**
-     * Detects a read served by a stale leader. Its state held everything committed in its term, so the missing write
-     * must have been committed under a later leader.
+     * Detects a read served by a stale leader. That leader's state held everything committed in its own term, so the
+     * write that the read missed must have been committed under a later leader.
      */
     Optional<Cause> staleLeader() {
         String calledNode = context.nodeOf(offending);
@@ -82,7 +82,8 @@ final class StaleReadCause {
     }
 
     /**
-     * Describes a read through a follower, which forwards default reads to its leader and consults it for all others.
+     * Describes a read that was sent to a follower. In read mode {@code default} the follower forwards the read to its
+     * leader; in all other modes it consults the leader and then responds itself.
      */
     private String describeForwardedRead(String leader, Span interval) {
         String read =
@@ -106,8 +107,8 @@ final class StaleReadCause {
                                         && interval.span().from() <= begun
                                         && interval.span().to() >= respondedAt))
                         .findFirst())
-                // The node was leader when the read was sent, but stepped down before it responded. Its successor would
-                // have returned current data.
+                // The node was leader when the read was sent, but stepped down before it responded. It must still have
+                // served the read itself, because its successor would have returned current data.
                 .or(() -> context.roles()
                         .leaderSpan(calledNode, begun, begun)
                         .filter(span -> context.roles()
@@ -139,7 +140,10 @@ final class StaleReadCause {
         return both.or(() -> paused(old, election)).or(() -> oneWay);
     }
 
-    /** Lists the nodes that this node was partitioned from; empty if that is all of them. */
+    /**
+     * Returns a phrase such as {@code " from n1 and n2"} that lists the nodes this node was partitioned from, or an
+     * empty string if it was partitioned from all other nodes.
+     */
     private String from(String node, FaultWindow fault) {
         List<String> others = context.run().info().nodes().stream()
                 .filter(other -> !other.equals(node)
@@ -151,7 +155,7 @@ final class StaleReadCause {
                 : " from " + CauseContext.joinNames(others);
     }
 
-    /** Detects a read that the read mode allowed any node to serve from local state. */
+    /** Detects a stale read in a read mode that lets any node respond from its local state. */
     Optional<Cause> localRead() {
         String node = context.nodeOf(offending);
         if (!context.violation().isStaleRead()

@@ -134,7 +134,10 @@ record Violation(
         return older.contains(offending.completion().value());
     }
 
-    /** Returns the last write that was acknowledged before the offending call began, but that its response misses. */
+    /**
+     * Returns the last write that was acknowledged before the offending call began but is missing from that call's
+     * response.
+     */
     Optional<RecordedCall> newestWrite() {
         return calls.stream()
                 .filter(call -> call.outcome() == Operation.Type.OK

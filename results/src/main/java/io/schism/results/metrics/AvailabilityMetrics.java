@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param longestGap the longest unavailability of reads or writes
  * @param longestGapWithMajority the longest unavailability while a majority of nodes was unaffected by faults
  * @param longestGapWithoutFault the longest unavailability while no fault was active
- * @param errorsWithoutFault the fraction of calls unaffected by any fault that no node served, from 0 to 1
+ * @param errorsWithoutFault the fraction of calls that no node served, among those that no fault affected
  * @param read the unavailability of reads; null if there were none, or if an earlier release wrote the verdict
- * @param write the unavailability of writes, with null as for {@code read}
+ * @param write the unavailability of writes; null in the same cases as {@code read}
  * @param families the metrics per fault family
  * @param faults the metrics per fault
  */
@@ -82,8 +82,8 @@ public record AvailabilityMetrics(
             @JsonProperty("recoveryMs") @Nullable Double recovery) {}
 
     /**
-     * Returns the metrics in the run's verdict. Measures them now if the run crashed, or if its verdict predates the
-     * separation of reads and writes.
+     * Returns the metrics stored in the run's verdict. Computes them from the history instead if the run crashed, or if
+     * an earlier release wrote the verdict without separate read and write metrics.
      */
     public static AvailabilityMetrics of(RunRecord run) {
         RunInfo info = run.info();

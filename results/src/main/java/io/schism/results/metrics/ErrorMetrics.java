@@ -38,7 +38,10 @@ public record ErrorMetrics(String kind, RecordedCall.Ending ending, long total, 
                 .toList();
     }
 
-    /** Groups errors that differ only in their numbers. An unexpected error keeps its text. */
+    /**
+     * Returns the key by which a call's error is grouped: the error kind if it is an expected unavailability error, and
+     * otherwise the message without its numbers.
+     */
     private static String kind(RecordedCall call) {
         Operation completion = call.completion();
         if (completion == null) {

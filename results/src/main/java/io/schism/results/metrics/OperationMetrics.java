@@ -10,7 +10,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Outcome counts and latencies for one operation. Latencies are in nanoseconds and cover only {@code ok} calls; they
- * are 0 if there are none, and for bookkeeping operations. Immutable.
+ * are 0 if there are none, and for bookkeeping operations such as watch polls. Immutable.
  *
  * @param f the operation name, such as {@code read}
  * @param ok the number of successful calls
@@ -37,8 +37,8 @@ public record OperationMetrics(
     private static final int DIGITS = 3;
 
     /**
-     * Returns one entry per operation name, in order of appearance. The last entry is the total of all reads and
-     * writes; it is not repeated if there is only one name.
+     * Returns one entry per operation name, in order of appearance, followed by the total of all reads and writes. The
+     * total is omitted if it would repeat the only entry.
      */
     static List<OperationMetrics> of(List<RecordedCall> calls) {
         Map<String, Count> counts = new LinkedHashMap<>();

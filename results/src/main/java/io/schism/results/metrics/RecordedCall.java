@@ -62,7 +62,7 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         }
     }
 
-    /** Returns whether it is a read, a write or bookkeeping. */
+    /** Returns whether the call is a read, a write, or a bookkeeping operation such as a watch poll. */
     public OperationKind kind() {
         return OperationKind.of(invocation);
     }

@@ -8,10 +8,10 @@ import java.util.List;
 /**
  * Operation counts and latencies of a history. Immutable.
  *
- * @param operations one entry for each kind of call; the last one is for all reads and writes
+ * @param operations one entry per operation name; the last entry is the total of all reads and writes
  * @param reads the total of all reads
  * @param writes the total of all writes
- * @param bookkeeping the number of watch polls and other operations that no total includes
+ * @param bookkeeping the number of watch polls and other operations that are neither reads nor writes
  * @param span the nanoseconds from the first invocation to the last event; 0 without timestamps
  */
 public record RunMetrics(

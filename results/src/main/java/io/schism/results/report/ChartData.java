@@ -20,7 +20,10 @@ final class ChartData {
     private static final int MAX_INTERVALS = 120;
     private static final int MIN_INTERVALS = 20;
     private static final int CALLS_PER_INTERVAL = 10;
-    /** The number of slices per interval. Counting per slice gives more detail when the reader zooms in. */
+    /**
+     * The number of time slices per percentile interval. Calls are counted per slice, which gives more detail when the
+     * reader zooms in.
+     */
     private static final int SLICES = 10;
 
     private static final long[] NICE_MILLIS = {10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000};
@@ -110,7 +113,10 @@ final class ChartData {
         return counts;
     }
 
-    /** Returns the index and the p50, p95 and p99 latency in microseconds of each interval with a successful call. */
+    /**
+     * Returns, for each interval with a successful call, the interval's index and its p50, p95 and p99 latency in
+     * microseconds.
+     */
     private List<long[]> quantiles() {
         List<List<Long>> latencies = new ArrayList<>();
         for (int i = 0; i <= end / interval; i++) {

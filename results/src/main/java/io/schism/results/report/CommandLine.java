@@ -7,7 +7,10 @@ import java.util.stream.Collectors;
 
 /** Formats commands for a POSIX shell. */
 public final class CommandLine {
-    /** A subcommand with the options and name-like arguments around it; the next plain word ends it. */
+    /**
+     * Matches a {@code ./schism} command within prose: the subcommand, its options, and arguments that look like ids or
+     * paths. The first ordinary word ends the match.
+     */
     private static final Pattern EMBEDDED = Pattern.compile(
             "\\./schism(?: --\\S+ \\S+)* [a-z]+(?: --[\\w-]+(?: [^-\\s]\\S*)?| [\\w.]*[-/\\d][\\w./-]*)*");
 

@@ -146,7 +146,7 @@ public final class ConsoleSummary {
         AvailabilityMetrics availability = AvailabilityMetrics.of(run);
         List<Tables.Gaps> gaps = Tables.Gaps.of(availability);
         if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
-            unavailability("max unavailable", gaps, Tables.Gaps::longest); // leave the screen to the violation
+            unavailability("max unavailable", gaps, Tables.Gaps::longest); // no table: keep the violation on screen
             return;
         }
         List<List<String>> rows = new ArrayList<>();
@@ -158,7 +158,7 @@ public final class ConsoleSummary {
             rows.add(row("writes", metrics.writes(), availability.longestWrite()));
         }
         table(rows);
-        // This is what a campaign compares with its outage limit.
+        // A campaign compares its outage limit with the unavailability while a majority was up.
         if (gaps.stream().anyMatch(kind -> !kind.longest().equals(kind.withMajority()))) {
             unavailability("max unavailable with a majority up", gaps, Tables.Gaps::withMajority);
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param explanation the full explanation, if it adds to the message
  * @param details the checker's other details
  * @param image the checker's own diagram as a data URI
- * @param imageError the reason that this diagram is missing
+ * @param imageError why the checker's diagram is not shown
  * @param timeline the id of the timeline of the operations involved
  * @param timelineCaption the caption of that timeline
  * @param operations the rows of the operations table
@@ -76,7 +76,10 @@ record EvidenceSection(
         return details.branches().stream().noneMatch(branch -> branch.tree().table());
     }
 
-    /** Returns false if the evidence comes from other observations than the history. */
+    /**
+     * Returns whether the evidence includes operations. It has none if it comes from a source other than the history,
+     * such as node status responses.
+     */
     boolean hasOperations() {
         return !operations.isEmpty();
     }

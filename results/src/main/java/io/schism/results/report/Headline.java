@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason for the verdict
  */
 public record Headline(String verdict, String glyph, String meaning, String reason) {
-    /** A valid verdict is weak if fewer than one in this many operations was served. */
+    /**
+     * A valid verdict gets a weak-evidence warning if nodes served less than 1/{@code SERVED_DIVISOR} of the
+     * operations.
+     */
     private static final int SERVED_DIVISOR = 4;
 
-    /** A valid verdict is also weak if one outage lasted at least the run's duration divided by this. */
+    /** A valid verdict also gets that warning if one outage lasted at least 1/{@code OUTAGE_DIVISOR} of the run. */
     private static final int OUTAGE_DIVISOR = 3;
 
     static Headline of(@Nullable CheckResult result) {

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /**
  * Samples the points of the latency chart. If there are too many, each time bucket keeps its slowest call, its fastest
- * call and two others, so the envelope stays exact.
+ * call and two others, so the chart still shows the exact extremes.
  */
 final class LatencyPoints {
     /** The maximum number of points per outcome. */

@@ -1,7 +1,7 @@
 package io.schism.results.store;
 
 /**
- * Marks the record that represents one run in a campaign's log, so that {@link Json} can translate the keys of earlier
- * releases without depending on the campaign package.
+ * Marker interface for the record that represents one run in a campaign's {@code night.jsonl}. It lets {@link Json}
+ * translate the keys of earlier releases without depending on the campaign package.
  */
 public interface CampaignRecord {}

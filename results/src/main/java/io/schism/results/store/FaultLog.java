@@ -38,8 +38,8 @@ final class FaultLog {
             String problem) {}
 
     /**
-     * Returns the planned faults in order of their ids, or none if the file is missing. Skips harness stalls, which
-     * test nothing, and a line that a crash has truncated.
+     * Returns the planned faults in order of their ids, or none if the file is missing. Skips stalls of the harness
+     * itself, which are not injected faults, and any line that a crash has truncated.
      */
     static List<FaultWindow> read(Path file) {
         return JsonLines.read(file, Line.class).stream()
@@ -54,7 +54,7 @@ final class FaultLog {
     private static FaultWindow window(List<Line> lines) {
         Map<String, Line> events = new HashMap<>();
         lines.forEach(line -> events.put(line.event, line));
-        // Only later lines name the actual targets; the plan has just "partition one".
+        // Use the last line for the name and targets: the "planned" line has only a label such as partition@one.
         Line last = lines.get(lines.size() - 1);
         Line begun = events.get("begun");
         Line evidence = events.get("evidence");

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Translates the keys and ids of files that were written before format version 1. Every table maps an old spelling to
- * the current one, so an old spelling must never be reused. The old ids of coverage items are in {@link
+ * the current one, so an old spelling must never be reused. The old coverage keys are in {@link
  * io.schism.nemesis.Coverage}.
  */
 final class LegacyKeys {
@@ -145,7 +145,10 @@ final class LegacyKeys {
         result.path("parts").forEach(LegacyKeys::upgradeChecker);
     }
 
-    /** Renames the keys of details and of their table rows. Nested objects are keyed by data and stay as they are. */
+    /**
+     * Renames the keys of a checker's details and of the objects in its arrays. The keys of nested objects are data,
+     * such as node names, and are not renamed.
+     */
     private static void upgradeDetails(JsonNode details) {
         renameKeys(details, DETAILS);
         for (JsonNode value : details) {

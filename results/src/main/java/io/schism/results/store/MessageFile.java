@@ -61,8 +61,8 @@ final class MessageFile {
     }
 
     /**
-     * Returns the time of the last response before the offending one in the first violation. The bug usually occurs
-     * around then, whereas the offending response may be a much later final read.
+     * Returns the time of the second-to-last successful response in the evidence of the first violation. The bug
+     * usually occurs around then, whereas the last response may be a much later final read.
      */
     static OptionalLong violationOrigin(CheckResult result) {
         return evidence(result)

@@ -84,8 +84,8 @@ public final class RunDirectory {
     }
 
     /**
-     * Returns the messages between nodes around the origin of the first violation, or else around the first fault.
-     * There are none unless the harness routed the messages.
+     * Returns the messages between nodes from around the time that the first violation originated or, without a
+     * violation, from around the first fault. There are none unless the harness routed the messages.
      */
     public Traffic readTraffic(CheckResult result) {
         long moment = MessageFile.violationOrigin(result)

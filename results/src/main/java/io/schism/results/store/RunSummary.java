@@ -41,7 +41,7 @@ public record RunSummary(
             verdict = Verdict.UNKNOWN; // a damaged file must not count as a pass
             try (JsonParser parser = FACTORY.createParser(run.verdictFile().toFile())) {
                 parser.nextToken();
-                // These two members come first, so the rest of a large file is not read.
+                // "verdict" and "reason" are the first two members, so the rest of a large file is not read.
                 for (int member = 0; member < 2 && parser.nextToken() == JsonToken.FIELD_NAME; member++) {
                     String name = parser.currentName();
                     String value = parser.nextTextValue();

@@ -58,8 +58,8 @@ public final class EvidenceCalls {
     }
 
     /**
-     * Returns only the calls of the given transactions, or all calls if none match. The other calls merely witness the
-     * version order, possibly much later.
+     * Returns only the calls of the given transactions, or all calls if none match. The evidence's other calls only
+     * establish the version order, and may have happened much later.
      */
     public static List<RecordedCall> core(List<RecordedCall> calls, Collection<Long> transactions) {
         List<RecordedCall> core = calls.stream()
@@ -82,8 +82,8 @@ public final class EvidenceCalls {
 
     /**
      * Returns at most {@code limit} calls near the evidence, in invocation order. Considers only calls on the same keys
-     * at about the same time, since a much later final read would compress the timeline. The evidence's own calls take
-     * priority, then those closest to its last event.
+     * at about the same time, because including a much later final read would stretch the time axis. The evidence's own
+     * calls take priority, then the calls closest to the evidence's last event.
      */
     public static List<RecordedCall> around(List<RecordedCall> evidence, History history, int limit) {
         if (evidence.isEmpty()) {

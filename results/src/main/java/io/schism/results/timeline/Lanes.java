@@ -26,10 +26,10 @@ final class Lanes {
     private final Map<Integer, Set<Integer>> processes = new TreeMap<>();
 
     /**
-     * Assigns one lane to each process and its replacements. In a standalone history with many processes, lanes are
-     * shared.
+     * Assigns one lane to each process and its replacements. In a history with many processes that is checked on its
+     * own, without a run, processes that do not overlap in time share a lane.
      *
-     * @param info the run's parameters, or null for a standalone history
+     * @param info the run's parameters, or null for a history without a run
      */
     Lanes(List<RecordedCall> calls, @Nullable RunInfo info) {
         this.info = info;

@@ -36,7 +36,7 @@ public final class OperationText {
             return truncateTo(MAX_LENGTH, store.get());
         }
         if (request instanceof Map && Set.of("get", "txn").contains(invocation.f())) {
-            // The response of a store does not repeat the keys or the comparisons of its request.
+            // A key-value store's response does not repeat the request's keys or comparisons, so show both.
             return plain(invocation.f(), request, succeeded, response);
         }
         return truncateTo(

@@ -54,7 +54,7 @@ public final class Timeline {
      * @param names the names that the explanation uses for calls, keyed by invocation index
      * @param orders the partial linearizations that the checker reported
      * @param windows the faults; those that overlap the calls are shaded
-     * @param info the run's parameters, or null for a standalone history
+     * @param info the run's parameters, or null for a history that is checked without a run
      */
     public static Timeline of(
             List<RecordedCall> calls,

@@ -17,11 +17,11 @@ final class HttpReply {
     static final String TEXT = "text/plain; charset=utf-8";
     static final String JSON = "application/json; charset=utf-8";
 
-    /** The policy for pages that this server renders. Each page also embeds its own. */
+    /** The content security policy for pages that this server renders. Each page also embeds its own policy. */
     private static final String OWN_PAGE_POLICY = "frame-ancestors 'none'";
 
     /**
-     * The policy for pages read from disk, which may be untrusted. Their inline scripts run in an opaque origin,
+     * The content security policy for untrusted pages read from disk. Their inline scripts run in an opaque origin,
      * so they can draw charts but cannot read other runs or load anything.
      */
     private static final String STORED_PAGE_POLICY = "sandbox allow-scripts; default-src 'none';"
@@ -32,7 +32,7 @@ final class HttpReply {
 
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
-    private static final long UNKNOWN_LENGTH = 0; // to HttpExchange: chunked
+    private static final long UNKNOWN_LENGTH = 0; // makes HttpExchange use chunked encoding
     private static final long NO_BODY = -1;
 
     /** Writes the body. */

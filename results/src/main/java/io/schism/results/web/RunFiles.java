@@ -47,7 +47,7 @@ final class RunFiles {
         }
         long size = Files.size(path);
         HttpReply.file(exchange, type(root.toRealPath().relativize(path)), size, out -> {
-            // The file of a run in progress may have grown: send no more than announced.
+            // A file of a run in progress may have grown, so send no more than the announced Content-Length.
             try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
                 copy(in, out, size);
             }
@@ -102,7 +102,10 @@ final class RunFiles {
         }
     }
 
-    /** Returns HTML only for paths where Schism writes a page. Files of the tested system are always plain text. */
+    /**
+     * Returns the content type. It is HTML only for paths where Schism writes a page, so that files from the system
+     * under test are never rendered as pages.
+     */
     private static String type(Path path) {
         String name = path.toString().replace('\\', '/');
         if (GENERATED_PAGES.matcher(name).matches()) {

@@ -28,7 +28,10 @@ import java.util.regex.Pattern;
  */
 public final class RunServer implements AutoCloseable {
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
-    /** Any port is accepted, because a tunnel changes it; DNS rebinding depends on the name alone. */
+    /**
+     * Matches a local {@code Host} header. Any port is accepted, because a tunnel changes the port and DNS rebinding
+     * depends on the host name alone.
+     */
     private static final Pattern LOCAL_HOST = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d+)?");
 
     private static final Set<String> METHODS = Set.of("GET", "HEAD");

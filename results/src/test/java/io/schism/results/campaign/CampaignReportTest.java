@@ -124,7 +124,7 @@ class CampaignReportTest {
             add("set", i < 1 ? Verdict.VALID : Verdict.UNKNOWN, "", "kill@one");
         }
 
-        // By hand: 0.05 = (1 - p)^10, and 0.05 = 1 - p^10
+        // The expected bounds solve (1 - p)^10 = 0.05 for register, and 1 - p^10 = 0.05 for set.
         assertThat(report().passing())
                 .extracting(row -> row.workload() + " " + row.passed() + " " + row.bound())
                 .containsExactly("register 10 26 %", "set 1 of 10 99 %");

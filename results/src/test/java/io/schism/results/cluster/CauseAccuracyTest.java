@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Verifies every clause of a cause against the roles, faults and history of random runs with a stale leader, local
- * reads or a power failure. Processes 0, 1 and 2 use n1, n2 and n3.
+ * Verifies every clause of a {@link Cause}'s description against the roles, faults and history of random runs with a
+ * stale leader, local reads or a power failure. Processes 0, 1 and 2 use n1, n2 and n3.
  */
 class CauseAccuracyTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests each rule on a run that it explains and on one that lacks a precondition. Processes 0, 1 and 2 use n1, n2 and
- * n3.
+ * Tests each {@link Cause} rule on a run that it explains and on a run that lacks one of its preconditions. Processes
+ * 0, 1 and 2 use n1, n2 and n3.
  */
 class CauseTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -371,7 +371,10 @@ class CauseTest {
         return new Operation(operations.size(), nanos(time), process, type, f, 1L, value, null);
     }
 
-    /** Returns the cause, using the first four operations as evidence, or the last four for a lock. */
+    /**
+     * Returns the description of the cause. The evidence is the first four history events, except for stale-token and
+     * lease-expiry anomalies, which use later events.
+     */
     private String cause(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);

@@ -67,7 +67,10 @@ class CoverageCheckerTest {
         assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
     }
 
-    /** The unverified kill took from 9 s to 13 s, so the old leader may have been dead during the election. */
+    /**
+     * The injection of the unverified kill lasted from 9 s to 13 s, so the old leader may have been dead during the
+     * election.
+     */
     @Test
     void countsNoReadOfALeaderThatMayHaveBeenDead() {
         createStaleLeader();
@@ -275,7 +278,7 @@ class CoverageCheckerTest {
     void restartFaultStartsItsNodesWhenItBegins() {
         faults.add(fault("restart", 5, 9, NODES, List.of()));
         call(0, 5.1, 5.2, "write", Type.OK);
-        call(0, 5.3, 5.4, "changes", Type.OK); // an empty poll is not a response
+        call(0, 5.3, 5.4, "changes", Type.OK); // a watch poll is neither a read nor a write
         call(0, 9.1, 9.2, "read", Type.OK);
         call(0, 9.3, 9.4, "read", Type.OK);
 

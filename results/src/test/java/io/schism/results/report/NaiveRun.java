@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Recomputes the numbers of a three-node {@code store} run from its raw files, by brute force. Uses no class of Schism.
- * It handles only what the recording contains: for example, clients never pause for a second. Times are in seconds.
+ * Recomputes the summary numbers of a three-node {@code store} run from its raw files, by brute force and without using
+ * any Schism class. It handles only the cases that occur in the recorded test run; for example, clients never pause for
+ * a second. Times are in seconds.
  */
 final class NaiveRun {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -299,7 +300,10 @@ final class NaiveRun {
         return earlier.toString().matches(".*[Eo]u[uo]*");
     }
 
-    /** E: delivered events; o: ok without events; u: unavailable; p: compacted. */
+    /**
+     * Encodes a watch poll as a letter: E if it delivered events, o if it was ok without events, u if the node was
+     * unavailable, and p if it failed a precondition (the revision was compacted).
+     */
     private static String letter(Op poll) {
         return poll.is(".*", "ok") && !poll.response().at("/value/changes").isEmpty()
                 ? "E"

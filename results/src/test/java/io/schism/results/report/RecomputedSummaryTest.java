@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares every number in the summary of a {@code store} run with {@link NaiveRun}. The recording is 25 s of three
- * etcd 3.6.18 nodes under targeted faults, written by the release before coverage items had ids.
+ * Compares every number in the summary of a {@code store} run with {@link NaiveRun}. The recorded run is 25 s of three
+ * etcd 3.6.18 nodes under {@code --faults targeted}, written by a release that did not yet store coverage by id.
  */
 class RecomputedSummaryTest {
     @TempDir
@@ -153,7 +153,10 @@ class RecomputedSummaryTest {
                         naive.unavailability("write", false)));
     }
 
-    /** Adds what current releases also record in the history: the nodes and links that each fault took out. */
+    /**
+     * Adds to the recorded nemesis events what current releases also record: the nodes that each fault took down and
+     * the links that it cut.
+     */
     private History withImpact(History recorded) {
         List<FaultWindow> faults = directory.readFaults();
         List<Operation> events = new ArrayList<>();

@@ -31,7 +31,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads the run in {@code recorded}, from 22 December 2026, which must stay readable. */
+/** Checks that a run stored on 22 December 2026, in the test resource {@code recorded}, stays readable. */
 class StoredRunTest {
     @TempDir
     private Path directory;

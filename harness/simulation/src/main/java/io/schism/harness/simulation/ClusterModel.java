@@ -9,15 +9,16 @@ import java.util.function.Consumer;
  * disk write time of 1.5 ms, no clock drift and, except for Ratis, identical logs.
  */
 public final class ClusterModel {
-    /** The limit that lets a set of nodes fit into the bits of an int. */
+    /** The largest cluster size for which a set of nodes fits into the bits of an int. */
     private static final int MAX_NODES = 31;
 
     /** The interval between client writes under load, in nanoseconds. */
     private static final long CLIENT_WRITE_INTERVAL = Duration.ofMillis(5).toNanos();
 
     /**
-     * Estimated from the logs of 126 Ratis 3.3.0 elections: 32 started at the node with the shorter log, and by
-     * symmetry as many must have started at the node with the longer one.
+     * The fraction of Ratis leader failures after which the followers' logs differ. Estimated from 126 Ratis 3.3.0
+     * elections: 32 started at the follower with the shorter log, and by symmetry as many must have started at the
+     * follower with the longer log.
      */
     private static final double RATIS_DIFFERENT_LOGS = 0.5;
 
@@ -125,8 +126,8 @@ public final class ClusterModel {
     }
 
     /**
-     * Sets the fraction of leader failures in which the last entry has reached only a bare majority, so that the
-     * remaining nodes cannot win the election.
+     * Sets the fraction of leader failures in which the leader's last entry has reached only a bare majority. The nodes
+     * that lack the entry cannot win the election.
      */
     public ClusterModel withDifferentLogs(double fraction) {
         if (fraction != 1) {

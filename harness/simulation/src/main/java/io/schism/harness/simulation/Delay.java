@@ -47,7 +47,7 @@ public interface Delay {
         return random -> from + random.nextLong(range + 1);
     }
 
-    /** Returns {@code least} plus an exponentially distributed time with the given mean. */
+    /** Returns {@code min} plus an exponentially distributed time with the given mean. */
     static Delay atLeast(Duration min, Duration mean) {
         long from = requireNonNegative(min);
         double meanNanos = requireNonNegative(mean);

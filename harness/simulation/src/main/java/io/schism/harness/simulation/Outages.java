@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 
 /**
  * Failover statistics over many trials in which the leader fails permanently. Times are measured from the failure
- * unless noted. A trial that has not recovered after 100 election timeouts is abandoned and counts with that time.
+ * unless noted. A trial that has not recovered after 100 election timeouts is abandoned and reports that duration.
  *
  * @param detected the time until the first node detected the failure
  * @param elected the time until a new leader was elected

@@ -79,7 +79,8 @@ class PaperNode extends SimulatedNode {
     }
 
     /**
-     * Adopts a higher term without resetting the election timer. Only a granted vote or a leader's message resets it.
+     * Adopts a higher term without resetting the election timer, which only a granted vote or a leader's message
+     * resets.
      */
     private void learnTerm(long newTerm) {
         if (role == Role.LEADER) {

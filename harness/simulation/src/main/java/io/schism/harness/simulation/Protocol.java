@@ -1,7 +1,8 @@
 package io.schism.harness.simulation;
 
 /**
- * The Raft implementation to simulate. They differ in when a node times out and in which vote requests it considers.
+ * The Raft implementation to simulate. Implementations differ in when a node times out and in which vote requests it
+ * considers.
  */
 public enum Protocol {
     /** Raft as described in the paper and in Ongaro's dissertation. */

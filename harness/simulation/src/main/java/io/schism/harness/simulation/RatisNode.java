@@ -23,7 +23,7 @@ final class RatisNode extends SimulatedNode {
         sleep();
     }
 
-    /** Joins at a random point within a sleep. */
+    /** Joins an established cluster, starting at a random point within the follower's current sleep. */
     @Override
     void join(int establishedLeader) {
         super.join(establishedLeader);
@@ -105,7 +105,7 @@ final class RatisNode extends SimulatedNode {
                 && simulation.now() - lastHeardLeader < toRealTime(model.minTimeout);
     }
 
-    /** A dead peer refuses the connection immediately, which counts as a response. */
+    /** Also gives up once every running peer has responded, because a dead peer refuses the connection immediately. */
     @Override
     boolean cannotWin() {
         for (int other = 0; other < model.nodes; other++) {

@@ -215,7 +215,7 @@ abstract class SimulatedNode {
         sendWhenDurable(new Message(kind, id, request.from(), granted ? request.term() : term, granted, 0, 0));
     }
 
-    /** Becomes a follower of {@code of}, which may be {@link #NONE}. */
+    /** Becomes a follower of {@code newLeader}, which may be {@link #NONE}. */
     final void follow(long newTerm, int newLeader) {
         if (role == Role.LEADER) {
             simulation.emit(Step.Kind.STEPS_DOWN, id, id, term);
@@ -335,7 +335,7 @@ abstract class SimulatedNode {
         }
     }
 
-    /** Client writes start once the leader's first entry of the term is committed, as in both etcd and Ratis. */
+    /** Handles a commit. As in etcd and Ratis, client writes start once the first entry of the term is committed. */
     private void commit() {
         commits++;
         if (commits == 1) {

@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Simulates one cluster in virtual time. It starts with freshly started nodes, numbered from 0, and no leader. To
- * inject a fault, call its method between two calls of {@link #run}. The same model, seed and calls always produce the
- * same steps. Not thread-safe.
+ * Simulates one cluster in virtual time. The nodes are numbered from 0, and initially there is no leader. To inject a
+ * fault, call a method such as {@link #kill} or {@link #cut} between two calls of {@link #run}. The same model, seed
+ * and calls always produce the same {@link Step}s. Not thread-safe.
  */
 public final class Simulation {
     final ClusterModel model;
@@ -230,7 +230,7 @@ public final class Simulation {
 
     private static final class Link {
         private final Delay delay;
-        /** The number of active cuts. */
+        /** The number of {@code cut} calls on this link that have not been healed yet. */
         private int cuts;
 
         private long lastArrival;

@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares with pauses of real etcd leaders: half the election timeout caused no elections, one timeout caused 10 in 36
- * trials, and two timeouts always caused one.
+ * Compares the simulation with measured pauses of real etcd leaders: a pause of half the election timeout caused no
+ * election, a pause of one timeout caused an election in 10 of 36 trials, and a pause of two timeouts always did.
  */
 class LeaderPausesTest {
     private static final ClusterModel ETCD =

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
  * Failover times measured by repeatedly killing the leader of a local three-member etcd 3.4.23 cluster, without
  * pre-vote, on an idle machine, along with their simulation. No parameter is fitted. All times are in milliseconds.
  *
- * @param roundTrip the round-trip time between members, on top of 0.3 ms
+ * @param roundTrip the round-trip time added between members, on top of a baseline of 0.3 ms
  * @param trials the number of leaders killed
  * @param median the measured median failover time
  * @param p90 the measured p90 failover time

@@ -27,7 +27,7 @@ public record NetworkSplit(String name, Links open) {
     /**
      * The median outcome over many trials.
      *
-     * @param served the number of election timeout periods after the partition in which a write succeeded
+     * @param served the number of periods, each one election timeout long, in which a write succeeded
      * @param servedAtEnd whether writes succeeded in each of the last ten periods
      * @param pause the longest gap between successful writes, in election timeouts; 0 if it was under half a timeout
      * @param elections the number of leaders elected after the partition

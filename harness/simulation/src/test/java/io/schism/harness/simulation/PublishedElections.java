@@ -21,9 +21,9 @@ public record PublishedElections(String name, List<Integer> published, Times sim
     private static final long SEED = 1;
 
     /**
-     * Returns the measurements of section 9.4: five LogCabin servers on a LAN lose their leader 1,000 times, and two of
-     * the other four lack an entry and cannot win. Two parameters are fitted, across all curves: the minimum and the
-     * mean disk write time.
+     * Returns the measurements from section 9.4 of the dissertation: five LogCabin servers on a LAN lose their leader
+     * 1,000 times, and two of the other four lack an entry and cannot win. Two simulation parameters are fitted, with
+     * the same values for all curves: the minimum and the mean disk write time.
      */
     public static List<PublishedElections> lan() {
         return List.of(

@@ -134,7 +134,7 @@ class SimulationTest {
                 .isEqualTo(Duration.ofMillis(80));
     }
 
-    /** The follower that cannot win waits for the unresponsive leader, which delays its vote for the other follower. */
+    /** A Ratis candidate that cannot win waits for the unresponsive old leader before it votes for its rival. */
     @Test
     void unresponsiveLeaderDelaysRatisElection() {
         ClusterModel model = ClusterModel.ratis(3, Duration.ofMillis(160), Duration.ofMillis(400))
