@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * The parameter block that the stub reads. Each clock is skewed by {@code t' = t + offset + ((t - anchor) * drift >>
- * 32)}. Immutable.
+ * The parameter block that the {@link Stub} reads. Each clock is skewed by {@code t' = t + offset + ((t - anchor) *
+ * drift >> 32)}. Immutable.
  *
  * @param wall the skew of the wall clock
  * @param monotonic the skew of the monotonic clock

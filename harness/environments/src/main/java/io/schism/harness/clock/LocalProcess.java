@@ -14,7 +14,9 @@ import java.util.function.BooleanSupplier;
 
 /** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
 public final class LocalProcess implements TargetProcess {
-    /** Number of polls, 1 ms apart. On a busy machine a thread must be scheduled before it can stop. */
+    /**
+     * How many polls, 1 ms apart, to wait for a stop. On a busy machine a thread must be scheduled before it can stop.
+     */
     private static final int MAX_POLLS = 5_000;
 
     private final long pid;

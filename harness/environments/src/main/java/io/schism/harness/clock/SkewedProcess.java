@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Skews the clocks of one process by patching its vDSO. A single write puts the stub into the zero padding after the
+ * Skews the clocks of one process by patching its vDSO. A single write puts the {@link Stub} into the padding after the
  * vDSO image and overwrites the start of each time function with a jump to the stub. Healing removes the jumps. The
  * process is stopped during each write, with no thread inside the vDSO, so no thread ever executes half-written code.
  * The stub is never removed: a thread that a signal interrupted inside the stub appears to be outside the vDSO, but

@@ -34,7 +34,7 @@ public final class VdsoClocks implements ClockControl {
      *     reentrant
      * @param refusal returns why this machine does not support clock faults, or empty; called lazily; see
      *     {@link VdsoProbe}
-     * @param monotonicRefusal why the monotonic clock of this system must not be skewed, or empty
+     * @param monotonicRefusal why the monotonic clock of the system under test must not be skewed, or empty
      */
     public VdsoClocks(
             Function<Node, Optional<TargetProcess>> processes,

@@ -65,7 +65,7 @@ abstract class ActiveDiskImpairment {
     /** Blocks until the operation may proceed, or throws to reject it. */
     abstract void admit(Operation operation, Caller caller) throws RefusedException;
 
-    /** Returns whether background write-back still happens. */
+    /** Returns whether the simulated background write-back of dirty data continues under this impairment. */
     boolean writesBack() {
         return true;
     }
@@ -152,7 +152,7 @@ abstract class ActiveDiskImpairment {
         }
     }
 
-    /** Assigns each write a time slot. Unused slots do not accumulate. */
+    /** Limits the write rate by assigning each write a time slot. Unused slots do not accumulate. */
     private static final class Throttled extends ActiveDiskImpairment {
         private final long slot;
         private final AtomicLong nextFreeSlot = new AtomicLong(System.nanoTime());

@@ -47,7 +47,7 @@ public final class DiskServer {
     static final long WRITE_BACK_SECONDS = 5;
 
     /**
-     * A generous limit that only prevents hangs: on a busy machine, a new JVM needs many seconds for its first mount.
+     * A generous timeout that only prevents hangs: on a busy machine, a new JVM needs many seconds for its first mount.
      */
     private static final long MOUNT_TIMEOUT_SECONDS = 120;
 

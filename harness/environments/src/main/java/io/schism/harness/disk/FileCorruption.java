@@ -26,7 +26,7 @@ final class FileCorruption {
 
     private FileCorruption() {}
 
-    /** Corrupts the newest WAL or snapshot file, verifies the change by reading it back, and describes it. */
+    /** Corrupts the newest WAL or snapshot file, verifies the change by reading it back, and returns a description. */
     static Result corrupt(Path root, DataFiles files, Damage damage, long seed) {
         Random random = new Random(seed);
         try {
@@ -94,8 +94,8 @@ final class FileCorruption {
     }
 
     /**
-     * Returns the used length, or skips the fault if the file is empty. That can happen after a power failure: Ratis,
-     * for example, does not fsync its snapshots.
+     * Returns the file's length without trailing zeros, or skips the fault if the file is empty. A file can be empty
+     * after a power failure: Ratis, for example, does not fsync its snapshots.
      */
     private static long requireNonEmpty(RandomAccessFile file, Path path) throws IOException {
         long used = used(file);

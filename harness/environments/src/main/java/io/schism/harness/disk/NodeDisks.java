@@ -113,7 +113,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
                 .filter(path -> refusal.isEmpty());
     }
 
-    /** Sets the patterns of the log and snapshot files, once the system is known. */
+    /** Sets the patterns of the log and snapshot files, once the system under test is known. */
     public void files(DataFiles dataFiles) {
         files = dataFiles;
     }

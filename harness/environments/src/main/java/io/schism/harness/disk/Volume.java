@@ -45,8 +45,9 @@ final class Volume {
     private final AtomicLong ids = new AtomicLong();
     /**
      * Held shared by changes to single files and directories, and exclusively by power failures and write-back, which
-     * affect all files. No file may appear or disappear during those, and the kernel deletes some files shortly after
-     * the node that had them open was killed.
+     * affect all files. No file may appear or disappear during a power failure or write-back. That could otherwise
+     * happen even to a dead node, because the kernel deletes some files shortly after the node that had them open was
+     * killed.
      */
     private final ReadWriteLock volumeLock = new ReentrantReadWriteLock();
 

@@ -112,7 +112,7 @@ public final class VolumeFileSystem extends FuseStubFS {
         return connection;
     }
 
-    /** Does nothing. The server does the unmounting, because the binding's implementation does not wait for it. */
+    /** Does nothing. {@link DiskServer} unmounts instead, because the libfuse binding does not wait for the unmount. */
     @Override
     public void umount() {}
 

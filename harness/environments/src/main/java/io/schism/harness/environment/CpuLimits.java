@@ -26,16 +26,16 @@ public final class CpuLimits implements CpuControl {
     private final Map<Node, List<Limit>> limits = new HashMap<>();
 
     /**
-     * Calls the supplier on every use, because the available mechanism may be known only once the environment is
-     * prepared.
+     * Creates the tracker. The {@code throttle} supplier is called on every use, because the available mechanism may be
+     * known only once the environment is prepared.
      */
     public CpuLimits(Supplier<Throttle> throttle) {
         this.throttle = throttle;
     }
 
     /**
-     * A mechanism that throttles the CPU of nodes. Only the counters may be read concurrently. Methods throw
-     * {@link FaultException} on failure.
+     * A mechanism that throttles the CPU of nodes. Only {@link #throttled} and {@link #baselineThrottleCount} may be
+     * called concurrently. Methods throw {@link FaultException} on failure.
      */
     public interface Throttle {
         /** Returns why throttling is unsupported here, with a hint, or empty if it is supported. */

@@ -1,8 +1,8 @@
 package io.schism.harness.environment;
 
 /**
- * An unexpected error in a component of the environment, such as its proxy. It can act like an unrecorded fault, so
- * later behaviour does not count against the system under test.
+ * An unexpected error in a component of the environment, such as its proxy. The error can act like an unrecorded fault,
+ * so the system under test is not blamed for anything that happens afterwards.
  *
  * @param message a one-line description of the failure
  * @param nanoTime the {@link System#nanoTime()} of the failure

@@ -102,7 +102,10 @@ class VdsoClocksTest {
         assertThat(child.wallOffset()).isCloseTo(Duration.ofMinutes(-30), TOLERANCE);
     }
 
-    /** The Go runtime signals its threads constantly. A thread that returned into a removed stub once crashed etcd. */
+    /**
+     * The Go runtime signals its threads constantly. etcd once crashed because a thread returned from a signal handler
+     * into the injected clock code after healing had removed that code.
+     */
     @Test
     void threadInterruptedInsideStubSurvivesHeal() throws Exception {
         Requires.program("perl", "perl");

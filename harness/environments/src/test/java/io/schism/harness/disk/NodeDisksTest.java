@@ -171,7 +171,7 @@ final class NodeDisksTest {
         Requires.fuse();
         Process harness = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xlog:disable", // its warnings would come before the line that is read below
+                        "-Xlog:disable", // JVM warnings would precede the line that is read below
                         "-cp",
                         System.getProperty("java.class.path"),
                         KillableDisksMain.class.getName(),

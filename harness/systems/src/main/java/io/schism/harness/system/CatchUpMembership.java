@@ -125,7 +125,8 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
 
     @Override
     public synchronized long readmit(Node node) {
-        // An earlier add may have been committed late. Remove the node first: wiping a voter would lose its vote.
+        // An earlier attempt to add the node may have committed late. Remove the node first, because wiping a voting
+        // member would lose its vote.
         change(Change.removing(node));
         // The node is still running if an earlier attempt was interrupted.
         operator.environment().processes().kill(node);

@@ -25,12 +25,15 @@ import java.util.stream.Stream;
 public final class OperatorClient<C extends OperatorClient.Connection> {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     /**
-     * Exceeds a node's own timeout for a change, including catch-up of a new member, so that the node reports the
-     * outcome.
+     * Timeout of one slow request. It exceeds a node's own timeout for a membership change, including catch-up of a new
+     * member, so that the node reports the outcome.
      */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
 
-    /** Generous, because nodes start slowly on a busy machine. The wait ends early if the node dies. */
+    /**
+     * Timeout for a node to start serving. Generous, because nodes start slowly on a busy machine. The wait ends early
+     * if the node dies.
+     */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);

@@ -45,7 +45,7 @@ public interface SystemType {
         return Workloads.all();
     }
 
-    /** Returns the default workloads of {@code nightly}: all that a correct system passes. */
+    /** Returns the workloads that the {@code nightly} command runs by default: all that a correct system passes. */
     default List<SessionWorkload> nightlyWorkloads() {
         return workloads().stream()
                 .filter(workload -> !workload.description().lesson())

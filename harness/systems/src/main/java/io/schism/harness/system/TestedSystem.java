@@ -30,8 +30,8 @@ public interface TestedSystem extends Launcher {
     String name();
 
     /**
-     * Returns what is recorded about the system: {@code software}, {@code version}, the binary or image, and the
-     * effective settings.
+     * Returns the properties of the system that the run records: {@code software}, {@code version}, the binary or
+     * image, and the effective settings.
      */
     Map<String, String> description();
 
@@ -153,7 +153,7 @@ public interface TestedSystem extends Launcher {
         return Optional.empty();
     }
 
-    /** Returns the control that kills and pauses API servers, or empty if the system never has any. */
+    /** Returns the control that kills and pauses Kubernetes API servers, or empty if the system never has any. */
     default Optional<ApiServerControl> apiServerControl() {
         return Optional.empty();
     }

@@ -32,7 +32,10 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
-/** Creates the network, sidecars and node containers of a run. May be called concurrently for different nodes. */
+/**
+ * Creates the network, the node containers and the sidecars (containers that own the nodes' network namespaces) of a
+ * run. May be called concurrently for different nodes.
+ */
 final class ContainerFactory {
     static final String DATA = "/data";
 
@@ -46,7 +49,9 @@ final class ContainerFactory {
     private final Network network;
     private final OneShotContainers oneShots;
 
-    /** Calls {@code onSidecarExit} when a node's sidecar exits, which a sidecar never does on its own. */
+    /**
+     * Creates the factory. {@code onSidecarExit} is called if a node's sidecar exits, which it never does on its own.
+     */
     ContainerFactory(
             DockerClient client, DockerOptions options, Optional<NodeDisks> disks, Consumer<Node> onSidecarExit) {
         this.client = client;
@@ -161,7 +166,10 @@ final class ContainerFactory {
                 node.name(), image, command, () -> HostConfig.newHostConfig().withBinds(dataMount(node)), files);
     }
 
-    /** Starts a tracer container in the PID namespace of another container, and returns its ID. */
+    /**
+     * Starts a tracer, a container with SYS_PTRACE that joins the PID namespace of the target container so that clock
+     * faults can access the target's memory. Returns the tracer's container ID.
+     */
     String startTracer(String name, String targetContainer) {
         try {
             HostConfig limits = HostConfig.newHostConfig()

@@ -41,7 +41,7 @@ final class ContainerLimits implements MemoryControl {
     private final Function<Node, Sidecar> sidecars;
     private final Optional<String> unsupportedReason;
 
-    /** Takes the reason why this engine cannot limit containers, or empty if it can. */
+    /** Creates the control. {@code unsupportedReason} is why the engine cannot limit containers, or empty if it can. */
     ContainerLimits(DockerClient client, Function<Node, Sidecar> sidecars, Optional<String> unsupportedReason) {
         this.client = client;
         this.sidecars = sidecars;

@@ -252,8 +252,9 @@ final class ContainerProcesses implements ProcessControl {
     }
 
     /**
-     * Returns a control that freezes nodes with {@code docker pause}. Takes the reason why freezing is unsupported, or
-     * empty if it is supported.
+     * Returns a control that freezes nodes with {@code docker pause}.
+     *
+     * @param unsupportedReason why freezing is unsupported, or empty if it is supported
      */
     FreezeControl freezer(Optional<String> unsupportedReason) {
         return new FreezeControl() {

@@ -95,8 +95,8 @@ final class ContainerProvisioning implements Provisioning {
     }
 
     /**
-     * Creates containers concurrently but starts them one at a time, because startup time varies by more than the start
-     * interval.
+     * Launches a node's container. Containers are created concurrently but started one at a time, because their startup
+     * times vary by more than the {@code interval} that must separate two starts.
      */
     private Sidecar launchNode(Sidecar sidecar, ContainerSpec spec, Duration interval) {
         try {

@@ -31,8 +31,8 @@ public final class DockerCleanup {
     static final String TRACER_SUFFIX = "-clock";
 
     /**
-     * Distinguishes two harness processes whose runs share a name because they started in the same second with the same
-     * seed.
+     * The label that identifies the harness process. It distinguishes two processes whose runs share a name because
+     * they started in the same second with the same seed.
      */
     private static final String OWNER_LABEL = "io.schism.harness";
 

@@ -250,7 +250,7 @@ public final class DockerEnvironment implements Environment {
         var unused = lost.thenRun(listener);
     }
 
-    /** Explains the exit of a sidecar, which only sleeps and never exits on its own. */
+    /** Returns the error message for the exit of a sidecar, which only sleeps and never exits on its own. */
     private static String sidecarExitMessage(Node node) {
         return "the sidecar of " + node
                 + " exited during the run: the container engine was restarted or stopped, or the container was removed";

@@ -82,7 +82,7 @@ final class Tracers {
         return new TracedProcess(sidecars.apply(node), pid, tracer.shell, freezer, host);
     }
 
-    /** Closes the shells. The containers are removed later, with the rest of the run. */
+    /** Closes the tracers' shells. The tracer containers are removed later, with the run's other containers. */
     void close() {
         tracers.values().forEach(tracer -> tracer.shell.close());
     }

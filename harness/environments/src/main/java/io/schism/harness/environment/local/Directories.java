@@ -120,7 +120,7 @@ final class Directories {
         }
     }
 
-    /** Deletes the data, unless the layout keeps it. */
+    /** Deletes the nodes' data directories, unless {@link LocalLayout#keepData()} is set. */
     void removeData() throws IOException {
         if (layout.keepData()) {
             return;

@@ -58,7 +58,7 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
         return cycle.stops.get();
     }
 
-    /** Returns the count even if an earlier limit has failed, because the new limit may work. */
+    /** Returns the stop count even if enforcing an earlier limit has failed, because the new limit may work. */
     @Override
     public synchronized OptionalLong baselineThrottleCount(Node node) {
         return OptionalLong.of(cycle(node).stops.get());

@@ -27,8 +27,8 @@ final class NodeProcess {
     /** A marker in the command line of the launcher shell. It disappears when the shell execs the program. */
     private static final String LAUNCHER_MARKER = "schism-launch";
     /**
-     * Waits for {@code go} before the exec, so that no process leaks if the harness dies before the reaper knows the
-     * PID.
+     * The launcher script. It waits for {@code go} on stdin before the exec, so that no process leaks if the harness
+     * dies before the {@link Reaper} knows the PID.
      */
     private static final String SCRIPT = "read -r word && [ \"$word\" = go ] || exit 125; exec \"$@\"";
     /** The launcher script for programs that do not read stdin. */
@@ -57,7 +57,7 @@ final class NodeProcess {
         this.log = log;
     }
 
-    /** Lock-free, because callers may hold their own lock. */
+    /** Returns the state of the process. Takes no lock, because callers may hold their own lock. */
     State state() {
         Process current = process;
         if (current == null || !current.isAlive()) {
@@ -128,8 +128,8 @@ final class NodeProcess {
     }
 
     /**
-     * Returns whether the launcher shell has exec'd the program. Its memory, e.g. its vDSO, must not be patched
-     * earlier.
+     * Returns whether the launcher shell has exec'd the program. The process's memory, such as its vDSO, must not be
+     * patched before that.
      */
     private boolean hasExecedProgram(long pid) {
         String command = table.command(pid);
@@ -259,7 +259,10 @@ final class NodeProcess {
         }
     }
 
-    /** Polls every millisecond, because the JVM is not notified when a process stops. */
+    /**
+     * Returns whether the condition holds within the timeout. Polls every millisecond, because the JVM is not notified
+     * when a process stops.
+     */
     private boolean await(long nanos, BooleanSupplier condition) {
         long deadline = System.nanoTime() + nanos;
         while (!condition.getAsBoolean()) {

@@ -15,7 +15,7 @@ public abstract class ShellProcess implements TargetProcess {
     private final MachineShell shell;
     private final String procDirectory;
 
-    /** Takes the PID as seen from the shell's PID namespace. */
+    /** Creates a handle for the process with the given PID, as seen from the shell's PID namespace. */
     protected ShellProcess(MachineShell shell, long pid) {
         this.shell = shell;
         this.procDirectory = "/proc/" + pid;

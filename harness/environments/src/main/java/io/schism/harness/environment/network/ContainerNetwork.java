@@ -20,8 +20,8 @@ import java.util.function.Function;
  *
  * <p>Partitions and connection resets always use packet filter rules. Other impairments of peer links use netem if the
  * kernel has it. The remaining cases use the packet filter where it suffices, and otherwise a userspace shaper that
- * reads packets from an NFQUEUE. Client links never use netem, because it only acts on packets that leave a sidecar,
- * and the clients have no sidecar.
+ * reads packets from an NFQUEUE. Client links never use netem, because netem only acts on packets that leave a sidecar
+ * (the container that owns a node's network namespace), and the clients have no sidecar.
  */
 public final class ContainerNetwork implements NetworkControl, AutoCloseable {
     /** The port of the discard protocol, on which no container listens. */
@@ -57,7 +57,7 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
         this.probes = new Probes(sidecar, sidecars, DISCARD_PORT);
     }
 
-    /** Opens the sessions for partitions and probes in a node's sidecar ahead of time. */
+    /** Opens, ahead of time, the nft and shell sessions that partitions and link probes use in a node's sidecar. */
     public void preparePartitions(Node node) {
         probes.prepare(node);
         filter.prepare(node);

@@ -148,8 +148,8 @@ final class Machines {
     }
 
     /**
-     * Rolls back with retries, because no caller holds a handle to heal it later. A shell that timed out often responds
-     * on the next attempt.
+     * Rolls back a partially applied impairment. Retries, because no caller holds a handle to heal the impairment
+     * later, and a shell that timed out often responds on the next attempt.
      */
     private static void rollBack(ActiveLinkImpairment handle) {
         for (int attempt = 1; true; attempt++) {

@@ -43,8 +43,8 @@ record Netem(String arguments, OptionalDouble fraction, ToLongFunction<Counters>
      */
     private static final String IN_ORDER = " rate 100gbit";
     /**
-     * Passes packets unchanged. {@code tc qdisc change} resets omitted options, except for {@code corrupt} and
-     * {@code rate}.
+     * The arguments of a netem that passes packets unchanged. They include {@code corrupt} and {@code rate} because
+     * {@code tc qdisc change} resets all omitted options except those two.
      */
     static final String NO_OP = LARGE_QUEUE + " corrupt 0%" + IN_ORDER;
 

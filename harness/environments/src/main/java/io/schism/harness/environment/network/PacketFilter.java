@@ -47,7 +47,7 @@ final class PacketFilter {
         this.matchers = matchers;
     }
 
-    /** Opens a machine's session ahead of time, so that its first change is as fast as later ones. */
+    /** Opens a machine's nft session ahead of time, so that the first rule change is as fast as later ones. */
     void prepare(Node node) {
         var unused = session(node);
     }
@@ -166,8 +166,8 @@ final class PacketFilter {
         }
 
         /**
-         * Sends the statements and returns any error output. Then lists a nonexistent table, whose error marks the end
-         * of the response.
+         * Sends the statements and returns any error output. The statements are followed by a command that lists a
+         * nonexistent table, whose error marks the end of the response.
          */
         private synchronized String execute(String statements) {
             String end = "list table inet " + END_MARKER + ++sequence;

@@ -29,7 +29,7 @@ final class Probes {
     private final int port;
     private final ConcurrentMap<Node, MachineShell> shells = new ConcurrentHashMap<>();
 
-    /** Takes a port on which nothing listens. */
+    /** Creates a prober that connects to {@code port}, on which nothing may listen. */
     Probes(Function<Node, ? extends Machine> machine, Machines machines, int port) {
         this.machine = machine;
         this.machines = machines;

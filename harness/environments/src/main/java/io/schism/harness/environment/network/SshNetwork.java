@@ -18,7 +18,8 @@ import java.util.function.Function;
  *
  * <p>Rules match only a peer's address combined with the run's peer ports, or the run's client port, so the SSH
  * connection needed for healing survives every fault. The ports are stored in the nftables sets {@code peers} and
- * {@code clients}. The reaper on each host refreshes these sets, and their entries expire ten seconds after it stops.
+ * {@code clients}. The reaper, a cleanup process on each host, refreshes these sets, and their entries expire ten
+ * seconds after the reaper stops.
  */
 public final class SshNetwork implements NetworkControl {
     private final PacketFilter filter;
@@ -51,7 +52,7 @@ public final class SshNetwork implements NetworkControl {
         return List.of(peer + " tcp dport @peers", peer + " tcp sport @peers");
     }
 
-    /** Opens the sessions for partitions and probes on a node's host ahead of time. */
+    /** Opens, ahead of time, the nft and shell sessions that partitions and link probes use on a node's host. */
     public void prepare(Node node) {
         probes.prepare(node);
         filter.prepare(node);

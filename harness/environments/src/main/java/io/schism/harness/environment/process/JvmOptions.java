@@ -10,8 +10,8 @@ public final class JvmOptions {
     public static final String ALLOW_NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
 
     /**
-     * Allows {@code sun.misc.Unsafe} (JEP 498). Uses the property because JDKs before 23 reject the option that sets
-     * it.
+     * Allows {@code sun.misc.Unsafe} (JEP 498). Sets the system property directly, because JDKs before 23 reject the
+     * equivalent option {@code --sun-misc-unsafe-memory-access}.
      */
     public static final String ALLOW_UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
 

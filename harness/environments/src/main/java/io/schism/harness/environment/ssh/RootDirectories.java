@@ -22,7 +22,12 @@ final class RootDirectories implements AutoCloseable {
     private final Consumer<String> progress;
     private final Map<String, Upload> uploads = new ConcurrentHashMap<>();
 
-    /** {@code imageSpecs} maps a binary to the files that it needs, and {@code progress} receives progress messages. */
+    /**
+     * Creates the uploader.
+     *
+     * @param imageSpecs maps a binary to the files that it needs
+     * @param progress receives progress messages
+     */
     RootDirectories(Function<String, ImageSpec> imageSpecs, Consumer<String> progress) {
         this.imageSpecs = imageSpecs;
         this.progress = progress;

@@ -23,7 +23,7 @@ final class SshCgroups {
     private final Map<Node, SshMachine> machines = new TreeMap<>();
     private final Map<Node, ControlGroups> groups = new TreeMap<>();
 
-    /** Does not create any cgroups yet; see {@link #make}. */
+    /** Creates the manager. The cgroups themselves are created later, by {@link #make}. */
     SshCgroups(List<SshMachine> all, String run) {
         for (SshMachine machine : all) {
             machines.put(machine.node(), machine);

@@ -38,7 +38,7 @@ final class SshClient implements AutoCloseable {
     private final Map<String, Path> controlSockets = new ConcurrentHashMap<>();
     private final AtomicInteger nextId = new AtomicInteger();
 
-    /** Uses the given executable. {@link #ofThisMachine} selects the default. */
+    /** Creates a client that runs the given {@code ssh} executable. {@link #ofThisMachine} selects the default one. */
     SshClient(String program) {
         this.program = program;
         try {

@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs one node on each of the user's hosts, over SSH. No host is changed until all of them have passed the preflight
- * checks. A reaper on each host cleans up when the run ends, even if the harness crashes. Thread-safe.
+ * checks. A reaper process on each host cleans up when the run ends, even if the harness crashes. Thread-safe.
  */
 public final class SshEnvironment implements Environment {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);

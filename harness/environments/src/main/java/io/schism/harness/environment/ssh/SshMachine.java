@@ -69,7 +69,8 @@ final class SshMachine implements Machine, AutoCloseable {
     }
 
     /**
-     * Starts the reaper. It removes the leftovers of dead runs now, and cleans up this run if the heartbeats stop.
+     * Acquires the host for a run by starting the reaper, a process that removes the leftovers of dead runs now, and
+     * cleans up this run if the harness's heartbeats stop.
      *
      * @throws EnvironmentException if the reaper does not start
      */

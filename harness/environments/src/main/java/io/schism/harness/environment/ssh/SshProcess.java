@@ -14,8 +14,10 @@ final class SshProcess extends ShellProcess {
     private final BooleanSupplier frozen;
 
     /**
-     * {@code frozen} reports whether the process is in a frozen cgroup, where it is already stopped and handles no
-     * signals.
+     * Creates a handle for a remote process.
+     *
+     * @param frozen reports whether the process is in a frozen cgroup, where it is already stopped and handles no
+     *     signals
      */
     SshProcess(SshMachine machine, long pid, BooleanSupplier frozen) {
         super(machine.shell(), pid);
@@ -37,7 +39,7 @@ final class SshProcess extends ShellProcess {
         }
     }
 
-    /** Accurate to about 10 ms, provided that the host has never been suspended. */
+    /** Derives the offset from the host's uptime. Accurate to about 10 ms, if the host has never been suspended. */
     @Override
     public long monotonicClockOffset() throws IOException {
         long before = System.nanoTime();

@@ -33,7 +33,7 @@ final class SshProcesses implements ProcessControl {
 
     private volatile @Nullable Launcher launcher;
 
-    /** {@code initialConfigs} holds the configurations of the initial nodes. */
+    /** Creates the control. {@code initialConfigs} holds the configurations of the initial nodes. */
     SshProcesses(
             Function<Node, SshMachine> machines,
             Function<Node, NodeConfig> nodeConfigs,

@@ -103,7 +103,7 @@ final class SshSession extends ProgramSession {
     }
 
     /**
-     * Runs a final command with the file as its stdin, and closes the session.
+     * Runs the session's last command with the file as its stdin, and closes the session.
      *
      * @throws FaultException if the command fails
      */
@@ -126,7 +126,7 @@ final class SshSession extends ProgramSession {
         }
     }
 
-    /** Runs a final command and copies its output to the stream as it arrives. */
+    /** Runs the session's last command and copies its output to the stream as it arrives. */
     void follow(String command, OutputStream file) {
         sink = file;
         send(command + "\n");

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Compares the commands as text, because not every kernel can run both backends. */
+/** Compares the generated commands as text, because not every kernel supports both nftables and legacy iptables. */
 class QueueRulesTest {
     private static final List<LinkEnd> ENDS =
             List.of(new LinkEnd(false, Node.CLIENTS, "10.0.0.2"), new LinkEnd(true, Node.CLIENTS, "10.0.0.1"));

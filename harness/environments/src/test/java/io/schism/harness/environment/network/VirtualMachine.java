@@ -26,7 +26,7 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
     private final OutputStream commands;
     private int sequence;
 
-    /** Boots the VM. {@code without} names a kernel module to remove, or is empty. */
+    /** Boots the VM. {@code excludedModule} names a kernel module to leave out, or is empty. */
     VirtualMachine(Path directory, String excludedModule) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-m", "512"));

@@ -135,7 +135,10 @@ final class SshEnvironmentTest {
         }
     }
 
-    /** Covers only the redirect. Testing netem itself needs a kernel that has it; see {@code .ci/virtual-machines}. */
+    /**
+     * Covers only the redirection of packets to an ifb device. Testing netem itself needs a kernel that has it; see
+     * {@code .ci/virtual-machines}.
+     */
     @Test
     void redirectsOnlyTrafficOfRunAndCleansUp() throws IOException, InterruptedException {
         String probeError = machines.run(
@@ -166,7 +169,10 @@ final class SshEnvironmentTest {
         assertThat(machines.snapshot("m1")).isEqualTo(before);
     }
 
-    /** Without this offset, a clock drift would start with a jump of days. */
+    /**
+     * Without the offset between the host's and the harness's monotonic clocks, a drift would start with a jump of
+     * days.
+     */
     @Test
     void measuresMonotonicOffsetOfHostWithLongerUptime() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/self/ns/time")), "needs time namespaces");

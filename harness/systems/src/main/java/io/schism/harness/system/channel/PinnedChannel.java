@@ -240,8 +240,8 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     /**
-     * Makes gRPC reconnect immediately. Its backoff grows to two minutes, during which a restarted node would appear to
-     * be down. The current call still fails fast.
+     * Makes gRPC reconnect immediately. gRPC's reconnect backoff grows to two minutes, during which a restarted node
+     * would appear to be down. The current call still fails fast.
      */
     private void resetBackoff() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {

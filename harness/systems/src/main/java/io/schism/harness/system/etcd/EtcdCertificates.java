@@ -34,7 +34,10 @@ final class EtcdCertificates {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final CertificateAuthority authority = CertificateAuthority.create();
-    /** Has no host names, because etcd would check them against the client's source address, which can be anything. */
+    /**
+     * The client certificate. It has no host names, because etcd would check them against the client's source address,
+     * which can be anything.
+     */
     private final Identity client = authority.issue("client", List.of());
 
     private final SslContext clientContext = context(authority.certificate(), client);

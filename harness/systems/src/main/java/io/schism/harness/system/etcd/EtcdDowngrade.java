@@ -33,7 +33,10 @@ final class EtcdDowngrade {
     private static final int STORAGE_VERSION = 11;
     private static final int DOWNGRADE_INFO = 13;
 
-    /** The cluster version lags an upgrade by a few seconds, and etcd rejects a downgrade until it has caught up. */
+    /**
+     * How long to retry a downgrade request. The cluster version lags an upgrade by a few seconds, and etcd rejects a
+     * downgrade until the cluster version has caught up.
+     */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(10);

@@ -154,7 +154,7 @@ final class EtcdLeases implements Leases {
         }
     }
 
-    /** Returns the common term and the highest revision of the headers. The term is 0 if they differ. */
+    /** Returns the common term and the highest revision of the headers. The term is 0 if their terms differ. */
     private static Header summarize(List<ResponseHeader> headers) {
         LongSummaryStatistics terms =
                 headers.stream().mapToLong(ResponseHeader::getRaftTerm).summaryStatistics();

@@ -55,8 +55,8 @@ final class EtcdReplica implements Replica {
      *
      * <p>Starts with a linearizable read, which waits for log replay: after a restart, the store can be ahead of its
      * applied index. Then two consecutive Status responses must have the same applied index, and the commit index of
-     * the second must equal it. etcd reads revision, commit index and applied index in that order, so the revision
-     * belongs to that index.
+     * the second must equal that index. etcd reads revision, commit index and applied index in that order, so the
+     * revision in the second response belongs to that applied index.
      */
     @Override
     public Optional<AppliedState> appliedState() {

@@ -142,8 +142,8 @@ final class EtcdStore implements RevisionedStore {
     }
 
     /**
-     * Converts a lease response. On versions affected by etcd #15247, the expiry guarantee is limited to the term of
-     * the response.
+     * Converts a lease response. Unless the run checks for etcd #15247, the lease is guaranteed to last its TTL only
+     * while the Raft term of the response is current, because a stale leader may revoke the lease.
      */
     private LeaseResponse toLeaseResponse(ResponseHeader header, long lease, long seconds) {
         long term = header.getRaftTerm();
@@ -163,7 +163,8 @@ final class EtcdStore implements RevisionedStore {
             // etcd indexes single-key and range watches separately, so create both kinds.
             watches.add(watch(i % 2 == 0 ? KeyRange.one("idle" + i) : KeyRange.prefix("idle" + i), from, false));
         }
-        // Vary the real watch's index among the idle ones, so that it can hit a limit on the number of watches.
+        // Vary the position of the requested watch among the idle watches, so that the requested one can be the watch
+        // that exceeds a limit on the number of watches.
         watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
         return toWatchStream(GrpcWatchStream.open(channel, watches));
     }

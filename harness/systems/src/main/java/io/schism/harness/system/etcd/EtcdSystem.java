@@ -84,7 +84,10 @@ final class EtcdSystem implements TestedSystem {
     private final Map<Long, Node> members = new ConcurrentHashMap<>();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
-    /** Creates the system. If {@code versionsChange} is set, clients avoid the known bugs of both versions. */
+    /**
+     * Creates the system. If {@code versionsChange} is set, clients avoid the known bugs of both the initial release
+     * and the upgrade target.
+     */
     EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange) {
         this.release = release;
         this.settings = settings;
@@ -172,8 +175,8 @@ final class EtcdSystem implements TestedSystem {
     }
 
     /**
-     * Staggers starts: a new member queries its peers, and blocks for a second on a peer that listens but does not
-     * respond yet.
+     * Staggers the first starts, because a new member queries its peers, and blocks for a second on a peer that listens
+     * but does not respond yet.
      */
     @Override
     public Duration startInterval() {
@@ -182,7 +185,7 @@ final class EtcdSystem implements TestedSystem {
 
     @Override
     public DataFiles dataFiles() {
-        // 3.7 still writes *.snap, but no longer reads it.
+        // etcd 3.7 still writes *.snap files, but no longer reads them.
         List<String> snapshots = newest.atLeast(3, 7)
                 ? List.of("glob:member/snap/db")
                 : List.of("glob:member/snap/*.snap", "glob:member/snap/db");
@@ -235,7 +238,10 @@ final class EtcdSystem implements TestedSystem {
                         .orElse(true);
     }
 
-    /** Starts the API servers on first use, after a member has responded, because they exit if etcd is unavailable. */
+    /**
+     * Returns the API servers, starting them on first use. That happens after a member has responded, because an API
+     * server exits if etcd is unavailable.
+     */
     private synchronized ApiServers apiServers(Path program, Environment environment) {
         if (apiServers == null) {
             apiServers = new ApiServers(program, environment, logs, apiServerFlags());
@@ -322,7 +328,7 @@ final class EtcdSystem implements TestedSystem {
         if (apiServer.isPresent()) {
             return Set.of(
                     RevisionedStore.Feature
-                            .PROGRESS); // API servers work around old versions and do their own compaction
+                            .PROGRESS); // API servers work around old etcd versions and compact on their own
         }
         return Stream.concat(
                         Stream.of(RevisionedStore.Feature.FILTERED_WATCHES, RevisionedStore.Feature.RANGE_COMPARISONS),

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 /** The {@code etcd} system type. Supports etcd 3.4 and later, as a local binary or a container image. */
 public final class EtcdType implements SystemType {
     private static final String API_SERVER = "kube-apiserver";
-    /** Earlier versions do not handle {@code RequestWatchProgress} as API servers require. */
+    /**
+     * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
+     * servers require.
+     */
     private static final EtcdVersion FIRST_FOR_API_SERVERS = new EtcdVersion(3, 5, "3.5.13");
 
     @Override
@@ -50,8 +53,8 @@ public final class EtcdType implements SystemType {
     }
 
     /**
-     * Enables assertions and retains enough entries that no member needs a snapshot, because one assertion can fail
-     * spuriously when a snapshot arrives (etcd #20426).
+     * Enables etcd's assertions and retains enough log entries that no member needs a snapshot, because one assertion
+     * can fail spuriously when a snapshot arrives (etcd #20426).
      */
     @Override
     public Map<String, String> selfCheckSettings() {
@@ -129,7 +132,9 @@ public final class EtcdType implements SystemType {
         }
     }
 
-    /** Allows more time with API servers, which wait up to three seconds for their cache before they query etcd. */
+    /**
+     * Uses a longer timeout with API servers, which wait up to three seconds for their cache before they query etcd.
+     */
     @Override
     public Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
         return settings.getOrDefault(EtcdSettings.API_SERVER.name(), "").isEmpty()
@@ -138,7 +143,8 @@ public final class EtcdType implements SystemType {
     }
 
     /**
-     * Uses more clients for {@code store}: etcd batches concurrent requests, so throughput rises at the same CPU cost.
+     * Uses more clients for the {@code store} workload: etcd batches concurrent requests, so throughput rises at the
+     * same CPU cost.
      */
     @Override
     public int defaultProcessesPerNode(Workload workload) {
@@ -205,8 +211,8 @@ public final class EtcdType implements SystemType {
     }
 
     /**
-     * Defaults to all cached releases plus the etcd on the PATH. The latter may be missing, since the user did not
-     * request it.
+     * Returns the images for the given binaries, or by default for all cached releases plus the etcd on the PATH. A
+     * missing etcd on the PATH is skipped, since the user did not request it.
      */
     @Override
     public List<ImageSpec> images(List<String> programs, Consumer<String> progress) {

@@ -168,8 +168,8 @@ final class EtcdUpgrades implements UpgradeControl {
     }
 
     /**
-     * Ends the version change and cancels any downgrade. The leader would end it only after seeing all members on the
-     * target version, and the next upgrade may start before that.
+     * Ends the version change and cancels any downgrade. The leader would end the downgrade itself only after seeing
+     * all members on the target version, and the next upgrade may start before that.
      */
     @Override
     public synchronized void end() {

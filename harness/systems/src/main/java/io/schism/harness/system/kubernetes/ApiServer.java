@@ -36,8 +36,8 @@ final class ApiServer implements AutoCloseable {
     /** Number of exits before the first successful readiness check after which the server is considered broken. */
     private static final int MAX_EXITS = 3;
     /**
-     * Supervises the server. The shell leads a process group, so the last line kills the shell, the loop and the
-     * server.
+     * The shell script that restarts the server whenever it exits, until stdin closes. The shell leads a process group,
+     * so the last line kills the shell, the restart loop and the server.
      */
     private static final String SCRIPT = """
             dir=$1 log=$2

@@ -73,7 +73,10 @@ final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches
                 client.call("GET", ApiObject.PATH + "?limit=1", "").object());
     }
 
-    /** Ignores {@code revision}: the {@code continue} token pins later pages to the revision of the first. */
+    /**
+     * Returns the next page. Ignores {@code revision}, because the {@code continue} token pins later pages to the
+     * revision of the first page.
+     */
     @Override
     public Page page(String prefix, String after, int limit, long revision) {
         String continueParameter =

@@ -129,7 +129,8 @@ final class MaelstromSystem implements TestedSystem {
     }
 
     /**
-     * Splits the arguments on newlines if they came from {@code --arg} (and may contain spaces), else on whitespace.
+     * Returns the program's arguments. Those from {@code --arg} may contain spaces and are separated by newlines;
+     * otherwise any whitespace separates arguments.
      */
     private List<String> arguments() {
         String text = settings.get(MaelstromType.ARGUMENTS);

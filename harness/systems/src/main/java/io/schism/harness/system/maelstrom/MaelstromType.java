@@ -91,7 +91,7 @@ public final class MaelstromType implements SystemType {
         return 0;
     }
 
-    /** Returns {@code none}, because learners expect to get their program working before they add faults. */
+    /** Returns {@code none}, because users of Maelstrom expect to get their program working before they add faults. */
     @Override
     public String defaultFaults() {
         return "none";

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Diagnoses programs that cannot be executed before they are launched, because the shell's errors are late and vague.
- */
+/** Checks before launch whether a node's program can be executed, because the shell's own errors are late and vague. */
 final class Scripts {
     private static final int MAX_SHEBANG_BYTES = 256;
 

@@ -48,7 +48,10 @@ record SuccessRateChecker(double minPercent, long blockedRequests) implements Ch
                 Map.of("succeeded", succeeded, "requests", total, "excluded", blockedRequests));
     }
 
-    /** Counts the requests that were in flight during a harness stall and did not succeed. */
+    /**
+     * Counts the requests that did not succeed and were in flight while the harness itself was stalled, for example in
+     * a long garbage collection.
+     */
     private static long lostToStalls(History history) {
         Stalls stalls = Stalls.in(history);
         return IntStream.range(0, history.size())

@@ -158,8 +158,8 @@ final class RatisSystem implements TestedSystem {
     }
 
     /**
-     * Parses a role change from a log line. Ratis logs a follower's new term only when it learns of the leader, and a
-     * candidate's only when it requests votes, so those lines count too.
+     * Parses a role change from a log line. Ratis logs a follower's new term only when the follower learns of the
+     * leader, and a candidate's new term only when the candidate requests votes, so those lines count too.
      */
     @Override
     public Optional<RoleChange> parseRoleChange(String logLine) {
@@ -189,7 +189,7 @@ final class RatisSystem implements TestedSystem {
 
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
-        // Any response counts. Reads fail without a leader and, except in the weak read modes, without a quorum.
+        // Any successful read counts. Reads fail without a leader and, except in the weak read modes, without a quorum.
         return operator(environment).query(node, deadline, NodeRpc::read).isPresent();
     }
 

@@ -92,7 +92,7 @@ class PacketShapingTest {
             for (int i = 0; i < 5; i++) {
                 roundTrip(link);
             }
-            // The kernel sends one reset per connection attempt, and receives each attempt twice.
+            // The receiver's kernel gets each connection attempt twice, and responds to each copy with a reset.
             assertThat(counter(two, "snmp", "Tcp", "OutRsts") - before).isGreaterThanOrEqualTo(10);
             assertThat(doubled.affected()).isGreaterThanOrEqualTo(5);
         }

@@ -92,7 +92,7 @@ class EtcdFlagsTest {
                 .doesNotContain(input.equals(flag) ? "" : input);
     }
 
-    /** A member fails to start with an unknown gate, and versions differ during an upgrade. */
+    /** A member fails to start with an unknown feature gate, and members run different versions during an upgrade. */
     @ParameterizedTest
     @CsvSource({
         "3.5.36, --experimental-initial-corrupt-check=true, ''",

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdTypeTest {
-    /** The last row passes the version and workload checks, and fails only because the binary is missing. */
+    /** The last row passes the version and workload checks, and fails only because kube-apiserver is missing. */
     @ParameterizedTest
     @CsvSource({
         "3.5.12, kubernetes, 'needs etcd 3.5.13 or later, not 3.5.12'",

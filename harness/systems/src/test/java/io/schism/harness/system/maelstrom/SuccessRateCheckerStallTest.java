@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SuccessRateCheckerStallTest {
-    /** The second request is in flight from 20 ns to 30 ns and times out. The stall ends at 40 ns. */
+    /**
+     * The second request is in flight from 20 ns to 30 ns and times out. The harness stalls from {@code since} until 40
+     * ns.
+     */
     @ParameterizedTest
     @CsvSource({"25, VALID", "35, INVALID"})
     void excludesOnlyRequestsInFlightDuringStall(long since, Verdict expected) {

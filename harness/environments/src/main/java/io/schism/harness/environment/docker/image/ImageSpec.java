@@ -73,7 +73,7 @@ public final class ImageSpec {
      * Specifies an image with the harness's class path and a jlink runtime from the current JDK, for nodes that are
      * started with {@code java} and a {@code CLASSPATH}.
      *
-     * @param name the image name; {@code raft} becomes {@code schism/raft}
+     * @param name the image name; {@code ratis} becomes {@code schism/ratis}
      */
     public static ImageSpec ofHarnessClassPath(String name) {
         List<Path> classPath = classPath().sorted().toList();

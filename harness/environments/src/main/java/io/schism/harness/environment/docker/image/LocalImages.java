@@ -57,7 +57,7 @@ public final class LocalImages {
         return buildIfMissing(HarnessImage.spec(main, systems));
     }
 
-    /** Returns the command that runs the shaper in the sidecar image. */
+    /** Returns the command that runs the shaper, the userspace program that impairs packets, in the sidecar image. */
     public static String shaper() {
         return SidecarImage.SHAPER;
     }

@@ -44,7 +44,10 @@ final class CgroupFreezer implements FreezeControl {
         });
     }
 
-    /** Repeats the request until the group is frozen: in cgroup v1, a newly started process needs another request. */
+    /**
+     * Freezes the group and returns whether that succeeded in time. Repeats the request, because in cgroup v1 a newly
+     * started process needs another one.
+     */
     private static boolean frozen(ControlGroup group) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!group.frozen()) {

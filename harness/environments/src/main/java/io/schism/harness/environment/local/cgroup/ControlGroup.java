@@ -117,8 +117,8 @@ interface ControlGroup {
         }
 
         /**
-         * The kernel rejects a limit if it cannot reclaim enough memory. The memory+swap limit must never be below the
-         * memory limit, hence the order of the writes.
+         * Limits the group's memory. The kernel rejects a limit if it cannot reclaim enough memory. The memory+swap
+         * limit must never be below the memory limit, hence the order of the writes.
          */
         @Override
         public void limitMemory(long bytes) throws IOException {
@@ -191,8 +191,8 @@ interface ControlGroup {
         }
 
         /**
-         * The kernel accepts any limit and OOM-kills if it cannot reclaim enough memory. It kills the whole node if
-         * {@code memory.oom.group} is available.
+         * Limits the group's memory. The kernel accepts any limit and OOM-kills if it cannot reclaim enough memory. It
+         * kills all of the node's processes if {@code memory.oom.group} is available.
          */
         @Override
         public void limitMemory(long bytes) throws IOException {

@@ -111,7 +111,10 @@ public final class ControlGroupCleanup {
         }
     }
 
-    /** Kills before thawing, so that a frozen process dies on thaw without running any more code. */
+    /**
+     * Kills the group's processes and removes the group. Kills before thawing, so that a frozen process dies on thaw
+     * without running any more code.
+     */
     private static void killAndRemove(ControlGroup group) throws IOException {
         group.members().forEach(group.kernel()::kill);
         if (group.has(Controller.FREEZER)) {

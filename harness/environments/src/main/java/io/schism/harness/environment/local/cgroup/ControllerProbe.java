@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds where this process may create cgroups, and with which controllers, by creating a temporary group. In each
- * hierarchy it tries the process's own group first, then its ancestors: in a delegated cgroup v2 subtree, the own group
- * contains processes and so cannot enable controllers for children, but its parent can. Never modifies existing groups.
- * Not thread-safe.
+ * hierarchy it tries the process's own group first, then that group's ancestors: in a delegated cgroup v2 subtree, the
+ * process's own group has member processes and so cannot enable controllers for children, but its parent can. Never
+ * modifies existing groups. Not thread-safe.
  */
 final class ControllerProbe {
     private static final String OR_CONTAINERS = "; or use --env docker";

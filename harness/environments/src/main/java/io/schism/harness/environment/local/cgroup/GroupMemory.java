@@ -31,7 +31,7 @@ final class GroupMemory implements MemoryControl {
         ControlGroup group = groups.of(node, Controller.MEMORY);
         try {
             long initialKills = group.oomKills();
-            group.removeMemoryLimit(); // fails on missing permissions, which limited() would hide
+            group.removeMemoryLimit(); // fails on missing permissions, which tryLimit() would hide
             return MemorySqueeze.start(node, new Limits(node, group, initialKills));
         } catch (IOException e) {
             throw new FaultException("could not limit the memory of " + node + ": " + e.getMessage(), e);

@@ -203,8 +203,8 @@ final class EventLoop implements AutoCloseable {
     }
 
     /**
-     * Catches exceptions, because a failure in one connection must not stop all traffic. That would look like a
-     * partition.
+     * Runs a task and records its exception instead of throwing it. A failure in one connection must not stop all
+     * traffic, which would look like a partition.
      */
     private void runSafely(Runnable task) {
         try {

@@ -232,7 +232,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         ClientPort port = clientPorts.get(node);
         if (port != null) {
             loop.callUnlessClosed(() -> {
-                // A process starts before it listens. If ports are polled, the next poll opens this one.
+                // A process starts before it listens. If pollListeners() is active, it opens the port once the node
+                // listens.
                 if (!reachable || peerPorts.isEmpty()) {
                     port.reachable(reachable);
                 }

@@ -221,8 +221,8 @@ final class Pipe {
     }
 
     /**
-     * Returns false if the destination has failed. The queue is then discarded, and the source gets a reset over the
-     * opposite pipe.
+     * Writes the bytes to the destination. Returns false if the destination has failed. The queue is then discarded,
+     * and the source gets a reset over the opposite pipe.
      */
     private boolean writeTo(Endpoint target, ByteBuffer bytes) {
         try {
@@ -263,9 +263,7 @@ final class Pipe {
         });
     }
 
-    /**
-     * Moves the release times of queued chunks forward after a delay is healed, as far as the remaining delays allow.
-     */
+    /** Makes queued chunks due earlier after a delay is healed, as far as the remaining delays allow. */
     void reschedule() {
         long latest = System.nanoTime() + link.lagNanos();
         for (Chunk chunk : queue) {

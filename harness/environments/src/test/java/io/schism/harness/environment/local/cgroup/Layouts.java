@@ -31,7 +31,9 @@ enum Layouts {
             return "9:name=systemd:/\n6:freezer:/\n4:memory:/\n1:cpu,cpuacct:/\n";
         }
     },
-    /** A user in a delegated systemd scope: the own group has processes, and its parent enables the controllers. */
+    /**
+     * A user in a delegated systemd scope: the harness's cgroup has processes, and its parent enables the controllers.
+     */
     DELEGATED {
         @Override
         void build(FakeKernel kernel) throws IOException {
@@ -64,7 +66,7 @@ enum Layouts {
             return "0::/user.slice/user-1000.slice/user@1000.service/app.slice/run-r1.scope\n";
         }
     },
-    /** A user in an SSH session, who cannot write to the own group or its ancestors. */
+    /** A user in an SSH session, who cannot write to the session's cgroup or its ancestors. */
     UNDELEGATED {
         @Override
         void build(FakeKernel kernel) throws IOException {

@@ -35,7 +35,7 @@ public final class MessageBus implements AutoCloseable {
 
     private final Map<String, Recipient> recipients = new ConcurrentHashMap<>();
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
-    /** Number of requests without a response, by node and request type. */
+    /** Number of requests without a response, or {@link #HAS_RESPONDED}, by node and request type. */
     private final Map<String, Integer> noResponse = new ConcurrentHashMap<>();
 
     /** Number of consecutive client requests without a response, by node. */

@@ -78,13 +78,14 @@ public final class NodeClient implements AutoCloseable {
             if (DEFINITE_CODES.contains(error())) {
                 return Outcome.fail(errorKind(ErrorKind.PRECONDITION_FAILED), message);
             }
-            // An indefinite error is not a failed precondition. A read has no effect, so it can still be a failure.
+            // An indefinite error is not a failed precondition. A read has no effect, so it can still be recorded as
+            // failed.
             return readOnly
                     ? Outcome.fail(ErrorKind.OTHER, "other: " + message)
                     : Outcome.info(errorKind(ErrorKind.UNCLASSIFIED), message);
         }
 
-        /** Classifies the error codes that the protocol defines. */
+        /** Classifies the error codes that the protocol defines, and returns {@code otherwise} for other codes. */
         private ErrorKind errorKind(ErrorKind otherwise) {
             return switch (error()) {
                 case 0 -> ErrorKind.TIMEOUT;

@@ -77,7 +77,7 @@ public final class NodeStreams implements MessageBus.Recipient {
         return ready && process.isAlive();
     }
 
-    /** Returns a one-line error that starts with the node's name if it can never become ready, otherwise empty. */
+    /** Returns a one-line error, starting with the node's name, if the node can never become ready; otherwise empty. */
     public Optional<String> fatalError() {
         if (ready) {
             return Optional.empty();

@@ -70,7 +70,8 @@ final class TrafficLog implements AutoCloseable {
     }
 
     /**
-     * Logs a lost message with its reason: {@code cut} (network fault), {@code down} or {@code nobody} (no recipient).
+     * Logs a lost message with its reason: {@code cut} (network fault), {@code down} (the destination node is not
+     * running) or {@code nobody} (no such recipient).
      */
     void lost(Envelope message, String reason) {
         lost.increment();

@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code txn-list-append} and {@code txn-rw-register} workloads: {@code append} and {@code wr} over the Maelstrom
- * protocol.
+ * The {@code txn-list-append} and {@code txn-rw-register} workloads, which run the {@code append} and {@code wr}
+ * workloads over the Maelstrom protocol.
  *
  * @param name the workload name
  * @param original the workload that generates and checks the transactions
@@ -76,9 +76,9 @@ record MaelstromTransactionWorkload(String name, SessionWorkload original)
     }
 
     /**
-     * Normalizes a micro-operation for the history. A missing list is read as null and recorded as empty. A missing
-     * register is recorded as null even if it was read as 0, which programs in languages without null return and which
-     * no client writes.
+     * Normalizes a micro-operation for the history. A list that was read as null is recorded as empty. A register that
+     * was read as 0 is recorded as null: no client writes 0, but programs in languages without null return 0 for a
+     * missing register.
      */
     private Object normalize(NodeClient node, Object step) {
         List<?> parts = (List<?>) step;

@@ -26,7 +26,7 @@ public final class MaelstromWorkloads {
 
     private MaelstromWorkloads() {}
 
-    /** Returns all workloads, in the order in which learners usually work through them. */
+    /** Returns all workloads, in the order in which newcomers to Maelstrom usually work through them. */
     public static List<SessionWorkload> all() {
         return ALL;
     }

@@ -77,7 +77,10 @@ final class MutexWorkload implements MaelstromWorkload {
         return List.of(new MutualExclusion());
     }
 
-    /** A client that always releases on close, because after a lost response it may hold the lock without knowing. */
+    /**
+     * A client that always releases the lock on close, because after a lost response it may hold the lock without
+     * knowing.
+     */
     private final class LockClient implements Client {
         private final NodeClient node;
 

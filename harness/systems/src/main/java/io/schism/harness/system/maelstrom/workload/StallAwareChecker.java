@@ -8,8 +8,9 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Stalls;
 
 /**
- * Wraps a convergence checker to account for harness stalls, during which nodes cannot exchange messages. A failure to
- * converge becomes unknown if stalls took more than a quarter of the {@link ConvergenceReads} timeout.
+ * Wraps a convergence checker to account for stalls: periods in which the harness itself did not run, so that nodes
+ * could not exchange messages. A failure to converge becomes unknown if stalls took more than a quarter of the
+ * {@link ConvergenceReads} timeout.
  */
 record StallAwareChecker(Checker convergence) implements Checker {
     @Override

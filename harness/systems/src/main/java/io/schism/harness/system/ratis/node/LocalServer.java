@@ -270,8 +270,8 @@ final class LocalServer {
 
     /**
      * Returns the term in which this node is leader, or -1. Role and current term cannot be read atomically: a leader
-     * that steps down increments its term first, and would appear as a second leader of the new term. The leader info
-     * holds the term in which it was elected.
+     * that steps down increments its term first, and would appear as a second leader of the new term. This method
+     * therefore uses Ratis's leader info, which holds the term in which the node was elected.
      */
     private static long termAsLeader(DivisionInfo info) {
         try {

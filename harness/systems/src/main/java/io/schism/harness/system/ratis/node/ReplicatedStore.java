@@ -115,7 +115,10 @@ final class ReplicatedStore extends BaseStateMachine {
         return storage;
     }
 
-    /** Called before a snapshot from the leader is installed. Ratis requires the state {@code PAUSED} afterwards. */
+    /**
+     * Called before a snapshot from the leader is installed. Ratis requires the lifecycle state to be {@code PAUSED}
+     * when this returns.
+     */
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);

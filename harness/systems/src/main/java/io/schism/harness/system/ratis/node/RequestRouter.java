@@ -75,7 +75,7 @@ final class RequestRouter {
         }
     }
 
-    /** A read or write, in the forms needed to execute it locally and to forward it. */
+    /** A read or write, held both as a Ratis message for local execution and as a request to forward to the leader. */
     private record Call(boolean readOnly, boolean forwarded, Message content, Request forwardRequest) {
         Call(Request.Execute ask) {
             this(

@@ -6,7 +6,7 @@ import java.util.List;
 /** A response from a node. */
 public sealed interface Reply {
     /**
-     * The result of a {@link Request.Ask}.
+     * The result of a {@link Request.Execute}.
      *
      * @param json the serialized {@link io.schism.checkers.replay.StoreResponse#json}; parsing it requires the request
      */
