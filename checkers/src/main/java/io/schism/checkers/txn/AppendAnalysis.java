@@ -112,7 +112,8 @@ final class AppendAnalysis {
                 int owner = transactions.owner()[mop];
                 if (transactions.kind()[mop] == TransactionTable.WRITE && placed.add(owner)) {
                     int[] pair = {writers[writers.length - 1], owner};
-                    chains.add(new Observations.Chain(key, pair, "because only the first append is in the longest list", witness));
+                    chains.add(new Observations.Chain(
+                            key, pair, "because only the first append is in the longest list", witness));
                 }
             }
         }
