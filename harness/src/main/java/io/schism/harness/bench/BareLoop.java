@@ -71,7 +71,7 @@ final class BareLoop implements SystemBenchmark.Driver {
         callers.forEach(Caller::close);
     }
 
-    /** One process, with its own connection. Not thread-safe. */
+    /** One client process, with its own connection. Not thread-safe. */
     interface Caller extends AutoCloseable {
         /**
          * Makes one call and waits for the response.

@@ -22,7 +22,7 @@ public final class Etcdctl {
 
     private Etcdctl() {}
 
-    /** Returns the number of clients that {@code --load} starts. */
+    /** Returns the number of clients that {@code etcdctl check perf} starts for this value of {@code --load}. */
     public static int clients(String load) {
         return switch (load) {
             case "s" -> 50;

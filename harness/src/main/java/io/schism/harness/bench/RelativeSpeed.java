@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The throughput of one driver relative to another: the median ratio of adjacent slices, with a 95% confidence
- * interval. The bounds are order statistics and assume only independent ratios (H. A. David, H. N. Nagaraja, Order
- * Statistics, 3rd edition, section 7.1).
+ * The throughput of one load generator relative to another. The two alternate in short time slices; this is the median
+ * throughput ratio of adjacent slices, with a 95% confidence interval. The bounds are order statistics and assume only
+ * independent ratios (H. A. David, H. N. Nagaraja, Order Statistics, 3rd edition, section 7.1).
  *
  * @param lower the lower bound of the median
  * @param median the median ratio

@@ -18,9 +18,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs the register workload unthrottled on a local cluster with three drivers: the harness, a bare loop through the
- * proxies, and a bare loop that bypasses the client proxies. The drivers alternate in short slices, so that background
- * load affects them equally. Peer links are always proxied. Not thread-safe.
+ * Runs the register workload unthrottled on a local cluster with three load generators, called drivers: the harness, a
+ * plain request loop through the fault-injection proxies, and a plain request loop that bypasses the client proxies.
+ * The drivers alternate in short time slices, so that background load affects them equally. Peer links are always
+ * proxied. Not thread-safe.
  */
 public final class SystemBenchmark implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -124,7 +125,10 @@ public final class SystemBenchmark implements AutoCloseable {
                         register.open(stores, process % options.nodes()), process, options));
     }
 
-    /** Returns the largest node count for which the processes divide evenly among keys. */
+    /**
+     * Returns the largest node count for which the client processes divide evenly among keys, each of which is shared
+     * by up to two processes per node.
+     */
     static int nodesFor(int processes, int maxNodes) {
         int nodes = maxNodes;
         while (processes > 2 * nodes && processes % (2 * nodes) != 0) {
@@ -142,9 +146,9 @@ public final class SystemBenchmark implements AutoCloseable {
         environment.close();
     }
 
-    /** Loads the cluster in slices of time, over its own connections. Not thread-safe. */
+    /** Generates load on the cluster, one time slice at a time, over its own connections. Not thread-safe. */
     interface Driver extends AutoCloseable {
-        /** Makes calls for this long and adds the results to the tally. */
+        /** Makes calls for the given time and adds the results to the tally. */
         void slice(Duration time, Tally tally);
 
         @Override

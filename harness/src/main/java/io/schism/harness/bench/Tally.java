@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Accumulates one driver's metrics. Any thread may count calls; a single thread controls the slices. */
+/**
+ * Accumulates the metrics of one load generator over several time slices. Any thread may count calls; a single thread
+ * starts and ends the slices.
+ */
 final class Tally {
     private final ConcurrentHistogram latencies = new ConcurrentHistogram(3);
     private final LongAdder responded = new LongAdder();
@@ -65,7 +68,7 @@ final class Tally {
                 cpuNanos / 1e3 / Math.max(1, count));
     }
 
-    /** Returns the CPU time of this JVM, which runs the driver and the proxies but not the nodes. */
+    /** Returns the CPU time of this JVM, which runs the load generator and the proxies but not the nodes. */
     private static long cpuTime() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }

@@ -87,7 +87,8 @@ public record KnownBug(
         }
 
         /**
-         * Returns the 95% confidence interval of the rate. Valid only if the series did not stop at the first failure.
+         * Returns the 95% confidence interval of the reproduction rate. The interval is meaningful only if the
+         * measurement did not stop at the first invalid run.
          */
         public String bounds() {
             return new Proportion(reproductions, runs).bounds();
@@ -99,7 +100,10 @@ public record KnownBug(
         return argument(reproduction, "--workload").orElse("register");
     }
 
-    /** Returns a copy that uses another workload at its default rate and concurrency. Keeps {@code measured}. */
+    /**
+     * Returns a copy that uses another workload at that workload's default rate and concurrency. The copy keeps the
+     * reproduction rate that was measured with the original workload.
+     */
     public KnownBug withWorkload(String workloadName) {
         return new KnownBug(
                 name,
@@ -133,7 +137,7 @@ public record KnownBug(
         return argument(reproduction, "--system").orElse("ratis");
     }
 
-    /** Returns the directory of the example that provides the system; empty for built-in systems. */
+    /** Returns the directory of the example plug-in that provides the system; empty for built-in systems. */
     public Optional<String> example() {
         return Optional.ofNullable(KnownBugs.EXAMPLES.get(system()));
     }
@@ -170,7 +174,7 @@ public record KnownBug(
         return index < 0 ? Optional.empty() : Optional.of(arguments.get(index + 1));
     }
 
-    /** Describes a workaround, derived from the options in which the control run differs. */
+    /** Describes a workaround, derived from the options in which the control run differs from the reproduction. */
     String workaround() {
         String addedOptions = difference(control, reproduction);
         return addedOptions.isEmpty() ? "leave out " + difference(reproduction, control) : "run with " + addedOptions;
@@ -188,12 +192,12 @@ public record KnownBug(
         return String.join(" ", options);
     }
 
-    /** Starts building an entry. */
+    /** Starts building an entry of {@link KnownBugs}. */
     static Builder entry(String name, String software, String fault) {
         return new Builder(name, software, fault);
     }
 
-    /** Builds an entry. Finish with {@link #reproduced} or {@link #suspected}. */
+    /** Builds a known bug. Finish with {@link #reproduced} or {@link #suspected}. */
     static final class Builder {
         /** The accepted probability that all attempts miss the bug by chance. */
         private static final double MISS_PROBABILITY = 0.01;

@@ -61,7 +61,7 @@ public final class KnownBugs {
     private static final String JRAFT =
             "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
 
-    /** The directories of the examples that provide systems, by system name. */
+    /** The directories of the example plug-ins that provide systems, by system name. */
     static final Map<String, String> EXAMPLES = Map.of("jraft-store", "docs/examples/sofajraft");
 
     private static final List<KnownBug> ALL = List.of(

@@ -26,9 +26,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides whether an invalid run shows a known bug. A label is confirmed only if the version is affected, the settings
- * match, and every violation of the run has the bug's {@link Symptom}, including the violations that the report only
- * counts. A run that meets some of these conditions only resembles the bug.
+ * Decides whether an invalid run shows a known bug, and labels the run with that bug. A label is confirmed only if the
+ * version is affected, the settings match, and every violation of the run has the bug's {@link Symptom}, including the
+ * violations that the report counts but does not list. A run that meets some of these conditions only resembles the
+ * bug.
  */
 public final class Recognition {
     /** A run with more violations of one kind is never confirmed as a known bug. */
@@ -49,7 +50,7 @@ public final class Recognition {
     /**
      * Returns the known bug that a run shows or resembles; empty if there is none or the run is not invalid.
      *
-     * @param checkers the checkers of the workload, which are run again to find the violations that they left out
+     * @param checkers the checkers of the workload, which are run again to get the violations that they did not list
      * @param budget limits the search; if it runs out, the label is not confirmed
      */
     public static Optional<BugLabel> label(RunRecord run, List<Checker> checkers, Budget budget) {
@@ -69,8 +70,9 @@ public final class Recognition {
     }
 
     /**
-     * Returns the cause and the stored label of a run for a campaign's report. Only a confirmed label names a bug, so
-     * {@code accept} never hides a run that merely resembles one.
+     * Returns the likely cause of a run's failure and its stored known-bug label, for a campaign's report. Only a
+     * confirmed label names a bug, so the {@code accept} list of {@code nightly.yaml} never hides a run that merely
+     * resembles a known bug.
      */
     public static Explanation of(RunDirectory run) {
         String cause = cause(run).map(Cause::description).orElse("");
@@ -109,7 +111,7 @@ public final class Recognition {
         if (result == null || result.verdict() != Verdict.INVALID) {
             return Optional.empty();
         }
-        // Local reads may return anything while faults last, so the first violation need not fit a rule.
+        // Local reads may return anything during a fault, so the first violation need not have a recognizable cause.
         if (signature.symptom() != Symptom.LOCAL_READ
                 && violations(run, result).noneMatch(signature.symptom()::resembles)) {
             return Optional.empty();
@@ -154,7 +156,10 @@ public final class Recognition {
         return Optional.empty();
     }
 
-    /** A checker shows the first few violations of each kind. Another bug must not hide among the rest. */
+    /**
+     * Reruns a checker to examine the violations that it counted but did not list. A checker lists only the first few
+     * of each kind, and another bug must not hide among the rest.
+     */
     private Optional<String> missingInHidden(Symptom symptom, CheckResult part) {
         if (showsAll(part)) {
             return Optional.empty();
@@ -174,7 +179,10 @@ public final class Recognition {
                         == part.evidence().size();
     }
 
-    /** Rechecks the history without the affected reads, because a linearizability check stops at one violation. */
+    /**
+     * Rechecks the history without the reads that the bug can make stale. A linearizability check stops at the first
+     * violation, so a later violation could have another cause.
+     */
     private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part) {
         Optional<String> missing = symptom == Symptom.LOCAL_READ ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {

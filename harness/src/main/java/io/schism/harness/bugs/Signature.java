@@ -27,7 +27,7 @@ record Signature(
         return new Signature(symptom, system, settings, List.of(versions), fixed);
     }
 
-    /** Restricts the bug to the versions before these. */
+    /** Restricts the bug to the versions before the given fixes, one per release series. */
     Signature fixedIn(String... versions) {
         return new Signature(symptom, system, settings, releases, List.of(versions));
     }

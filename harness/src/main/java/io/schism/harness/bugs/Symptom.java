@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The way a known bug appears in a run. A violation {@linkplain #resembles resembles} the bug if it has the same
- * general cause. Other bugs share that cause, so each symptom also requires the {@linkplain #missingEvidence evidence}
- * of its own mechanism. Symptoms read the history, faults, roles and evidence details, never the text of a message.
+ * general cause. Other bugs share that cause, so each symptom also requires {@linkplain #missingEvidence evidence} of
+ * the bug's specific mechanism. Symptoms read the history, the faults, the nodes' Raft roles and the checkers' evidence
+ * details, never the text of a message.
  */
 enum Symptom {
     /** A node serves a read from its local state, because the settings ask for that. */
@@ -49,7 +50,7 @@ enum Symptom {
     /** The maximum replication lag of a healthy follower. */
     private static final long REPLICATION_LAG = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The period after an election in which an ended lease may be the new leader's fault. */
+    /** The period after an election in which the new leader may be to blame for an expired lease. */
     private static final long TAKEOVER = TimeUnit.SECONDS.toNanos(2);
 
     /** The race that drops prev_kv hits about one watch in thousands, so more cases in a run have another cause. */
@@ -90,7 +91,10 @@ enum Symptom {
         };
     }
 
-    /** Returns a test for the reads that this bug can make stale. Without them, the history must be linearizable. */
+    /**
+     * Returns a predicate for the reads that this bug can make stale. Without those reads, the history must be
+     * linearizable.
+     */
     Predicate<RecordedCall> affectedReads(RunRecord run) {
         if (this == LOCAL_READ) {
             long healed = run.faults().stream()
@@ -102,7 +106,7 @@ enum Symptom {
             List<RecordedCall> writes = RecordedCall.of(run.history()).stream()
                     .filter(call -> !call.invocation().f().equals("read") && end(call) > healed - REPLICATION_LAG)
                     .toList();
-            // Later reads stay, because a lost write shows in them.
+            // Keep the reads after the last fault, unless they closely follow a write: they reveal lost writes.
             return read -> start(read) <= healed
                     || writes.stream()
                             .anyMatch(write -> start(write) < end(read)
@@ -169,7 +173,10 @@ enum Symptom {
                 "the lock changed hands before the holder's lease could have expired");
     }
 
-    /** The old leader revokes only leases that it knows, and only when they have expired by its own clock. */
+    /**
+     * Returns why the old leader cannot have revoked the lease; empty if it can have. The old leader revokes only
+     * leases that it knows, and only when they have expired by its own clock.
+     */
     private Optional<String> revokedByOldLeader(Violation violation, Cause cause) {
         RunRecord run = violation.run();
         List<FaultWindow> faults = run.faults().stream()
@@ -184,8 +191,8 @@ enum Symptom {
                 .filter(time -> time > cause.from() && time < violation.time())
                 .sorted()
                 .toList();
-        // Queued revocations can outlast further elections, but a lease that ends right after one points to that
-        // leader.
+        // The old leader's queued revocations can outlast further elections, but a lease that ends right after such an
+        // election points to the newly elected leader.
         if (elected.isEmpty() || elected.stream().skip(1).anyMatch(time -> violation.time() - time < TAKEOVER)) {
             return Optional.of("the lease ended right after another election");
         }
@@ -204,7 +211,10 @@ enum Symptom {
                 "the lease had not expired by the old leader's clock");
     }
 
-    /** The replay checker names the lease. The lease checker uses the key of the operations. */
+    /**
+     * Returns whether the call concerns the lease of the violation. The replay checker reports the lease ID, whereas
+     * the lease checker identifies a lease by the key of its operations.
+     */
     private static boolean ofSameLease(RecordedCall call, Violation violation) {
         if (violation.evidence().details().get("lease") instanceof Long lease) {
             return lease.equals(field(call.completion(), "lease"));

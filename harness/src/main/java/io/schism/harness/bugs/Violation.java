@@ -11,12 +11,12 @@ import java.util.Optional;
 
 /** One violation that a checker found in a run. */
 record Violation(RunRecord run, Evidence evidence) {
-    /** Returns its cause if this rule explains it. Takes time in proportion to the history. */
+    /** Returns the violation's cause if the given rule explains it. Takes time linear in the history's length. */
     Optional<Cause> cause(Cause.Rule rule) {
         return cause().filter(cause -> cause.rule() == rule);
     }
 
-    /** Returns its cause if any rule explains it. Takes time in proportion to the history. */
+    /** Returns the violation's cause if any rule explains it. Takes time linear in the history's length. */
     Optional<Cause> cause() {
         CheckResult alone = CheckResult.invalid("", evidence.message(), Map.of(), List.of(evidence));
         long end = run.history().operations().stream()

@@ -32,13 +32,16 @@ import java.util.stream.Collectors;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
- * detected, comes first. Unresolved failures of earlier campaigns follow, then the combinations that were tested least
- * recently. Part of the budget is reserved for shrinking new failures.
+ * detected, comes first. Unresolved failures of earlier campaigns follow, then the combinations of system, workload and
+ * faults that were tested least recently. Part of the budget is reserved for shrinking new failures.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Campaign {
-    /** Partitions a node that serves local reads, which causes stale reads within seconds, even on a busy machine. */
+    /**
+     * The arguments of the canary run. It partitions a node that serves local reads, which causes stale reads within
+     * seconds, even on a busy machine.
+     */
     private static final List<String> CANARY = List.of(
             "test",
             "--system",
@@ -57,11 +60,14 @@ public final class Campaign {
     private static final int MAX_CANARY_ATTEMPTS = 4;
     /** The assumed duration of a run until one has finished. */
     private static final Duration DEFAULT_RUN_DURATION = Duration.ofSeconds(45);
-    /** The divisor of the budget that is reserved for shrinking, once there is a new kind of failure. */
+    /** The budget divided by this number is reserved for shrinking, once there is a new kind of failure. */
     private static final int SHRINK_BUDGET_DIVISOR = 4;
     /** The minimum time needed to reproduce a failure and try a smaller plan. */
     private static final Duration MIN_SHRINK_TIME = Duration.ofMinutes(3);
-    /** Consecutive harness errors after which a target is skipped for a while; Docker may be down or the disk full. */
+    /**
+     * The number of consecutive harness errors after which a target (a system in one environment) is skipped for a
+     * while; Docker may be down or the disk full.
+     */
     private static final int MAX_CONSECUTIVE_ERRORS = 3;
 
     private static final Duration TARGET_BACKOFF = Duration.ofMinutes(10);
@@ -231,7 +237,8 @@ public final class Campaign {
         canary();
         CampaignReport report = report(plan, earlier, inProgressStatus());
         shrinkNewFailures(report);
-        // The plan is deterministic, so shards and resumed campaigns recompute it and skip the runs of others.
+        // The plan is deterministic, so every shard and every resumed campaign recomputes it, and skips the runs that
+        // belong to another shard or are already complete.
         while (hasTimeForRun(Duration.ZERO)) {
             PlannedRun planned = plan.next();
             if (plan.number() % shards != shard % shards || completedNumbers.contains(plan.number())) {
@@ -272,7 +279,7 @@ public final class Campaign {
         return shards > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
     }
 
-    /** Removes the Docker resources of runs that lost their engine, if the engine is reachable again. */
+    /** Removes the Docker resources of runs that lost contact with Docker, if Docker is reachable again. */
     private void removeLeakedContainers() {
         List<String> unknownDockerRuns = campaignDirectory.runs().stream()
                 .filter(run -> run.arguments().contains("docker") && run.verdict() == Verdict.UNKNOWN)
@@ -350,7 +357,10 @@ public final class Campaign {
         return run;
     }
 
-    /** Executes the run and checks the service limits, unless the run is already invalid. */
+    /**
+     * Executes the run. Unless the run is invalid, also checks it against the latency, outage and error limits of
+     * {@code nightly.yaml}.
+     */
     private CampaignRun execute(int number, PlannedRun planned, Instant started) {
         Outcome outcome;
         try {
@@ -409,7 +419,10 @@ public final class Campaign {
                         .isAfter(Instant.now());
     }
 
-    /** Shrinks each new kind of failure once, when only the reserved time remains. Unused time goes to more runs. */
+    /**
+     * Shrinks each new kind of failure once, when only the time reserved for shrinking remains. Time that shrinking
+     * does not use goes to more runs.
+     */
     private void shrinkNewFailures(CampaignReport report) {
         if (hasTimeForRun(budget.dividedBy(SHRINK_BUDGET_DIVISOR))) {
             return;

@@ -48,7 +48,7 @@ final class CampaignPlan {
         return chooser.coverage(runs);
     }
 
-    /** Describes the targets and the first runs. Consumes the plan. */
+    /** Describes the targets and the first planned runs. Advances the plan past the listed runs. */
     List<String> lines(long runs) {
         List<String> lines = new ArrayList<>();
         for (CampaignTarget target : targets) {

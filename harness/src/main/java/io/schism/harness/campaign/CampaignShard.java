@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The progress of one shard of a campaign. Stored in the campaign's directory, so that a resumed campaign keeps to its
- * budget and a merge detects missing shards. Immutable.
+ * budget and merging the shards reveals any that are missing. Immutable.
  *
  * @param part the shard number, starting at 1
  * @param parts the number of shards

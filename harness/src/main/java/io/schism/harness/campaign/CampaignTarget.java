@@ -32,12 +32,15 @@ import java.util.stream.Stream;
  *
  * @param name the display name, such as {@code etcd 3.4.23, local}
  * @param options the command-line options that select the target
- * @param workloads the supported workloads, excluding those for lessons
+ * @param workloads the supported workloads, excluding those that exist only for {@code schism learn}
  * @param faults the labels of the available fault variants
  * @param weight the target's relative share of the runs
  */
 record CampaignTarget(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
-    /** Excluded because etcd serves corrupted data, so such runs are invalid for a known reason. */
+    /**
+     * File corruption is excluded from campaigns: etcd serves corrupted data, so such runs are invalid for a known
+     * reason.
+     */
     private static final String CORRUPT_FILE_PREFIX = "corrupt-file:";
 
     private static final String FILE = "places.jsonl";
@@ -50,8 +53,8 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
     }
 
     /**
-     * Returns the targets that the matrix names, or else the systems of {@code --plugin}, or else all systems on this
-     * machine. A named target may not be {@linkplain #usable usable}.
+     * Returns the targets that the matrix ({@code nightly.yaml}) names, or else the systems of {@code --plugin}, or
+     * else all systems on this machine. The result can include targets that are not {@linkplain #usable usable}.
      *
      * @param progress receives what is skipped, and why
      * @throws IllegalArgumentException if a named target is invalid or unavailable; the message names the line
@@ -61,8 +64,8 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
     }
 
     /**
-     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such
-     * targets are not probed, so they may list faults that turn out to be unavailable.
+     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. A target
+     * that names a program or a host is not probed, so it may list faults that turn out to be unavailable.
      */
     static List<CampaignTarget> preview(Matrix matrix, Consumer<String> progress) {
         return of(matrix, false, progress);
@@ -78,7 +81,10 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
         return targets;
     }
 
-    /** Returns the options that enable the system's self-checks; empty if the target already sets one of them. */
+    /**
+     * Returns the options that enable the system's internal assertions; empty if the target already sets one of these
+     * options.
+     */
     List<String> selfChecks() {
         Map<String, String> settings = new TreeMap<>();
         Systems.all().stream()
@@ -180,7 +186,10 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
         return targets;
     }
 
-    /** Asks the system for its version and the environment for its faults, which runs the entry's programs. */
+    /**
+     * Creates a target by asking the system for its version and the environment for its faults. This executes the
+     * programs that the matrix entry names.
+     */
     private static CampaignTarget probed(Entry entry, Matrix matrix, Consumer<String> progress) {
         TestedSystem system = Systems.named(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
         List<DoctorCheck> faults =
@@ -189,7 +198,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
         return of(entry, matrix, version, system.capabilities()::containsAll, faults, progress);
     }
 
-    /** Takes the entry as it is written, and assumes that every workload and fault is available. */
+    /** Creates a target from the matrix entry alone, assuming that every workload and fault is available. */
     private static CampaignTarget unprobed(Entry entry, Matrix matrix, Consumer<String> progress) {
         List<DoctorCheck> faults = FaultCatalog.standard().families().stream()
                 .flatMap(family -> family.variants().stream()
@@ -263,7 +272,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
     /**
      * Returns the {@code family:variant} names of the faults that a campaign can use.
      *
-     * @throws EnvironmentException if the findings say that no node can be started
+     * @throws EnvironmentException if the doctor checks report that no node can be started
      */
     private static List<String> available(List<DoctorCheck> findings) {
         List<String> faults = new ArrayList<>();
@@ -287,7 +296,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
                 .orElseThrow();
     }
 
-    /** Returns why a campaign cannot use the fault of this finding, or empty if it can. */
+    /** Returns why a campaign cannot use the fault that this doctor check covers, or empty if it can. */
     private static Optional<String> unavailable(DoctorCheck fault) {
         if (!fault.passed()) {
             return Optional.of(fault.message());

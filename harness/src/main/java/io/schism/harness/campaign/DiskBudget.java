@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Limits a campaign's disk usage by reducing the oldest valid runs to their summaries. Runs that are not valid or
- * exceeded a limit are kept in full.
+ * Limits a campaign's disk usage by reducing the oldest valid runs to their summaries. Runs that are not valid, or that
+ * exceeded a latency, outage or error limit, are kept in full.
  */
 final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of("run.json", "verdict.json", "faults.jsonl", "report.html");

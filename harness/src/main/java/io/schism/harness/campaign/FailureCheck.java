@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether a setup still reproduces a failure, with a sequential probability ratio test (Wald, "Sequential tests
- * of statistical hypotheses", Annals of Mathematical Statistics 16(2), 1945). Every trial is logged, so a resumed
- * search replays the results instead of running them again. Not thread-safe.
+ * Decides whether a {@link Setup} still reproduces a failure during shrinking, with a sequential probability ratio test
+ * (Wald, "Sequential tests of statistical hypotheses", Annals of Mathematical Statistics 16(2), 1945). A trial is one
+ * run of a setup. Every trial is logged, so a resumed search reuses the results instead of repeating the runs. Not
+ * thread-safe.
  */
 final class FailureCheck {
     /** The probability of accepting a smaller plan that fails much less often than the original. */
@@ -21,10 +22,10 @@ final class FailureCheck {
     /** The probability of rejecting a smaller plan that fails almost as often as the original. */
     static final double FALSE_REJECT_RATE = 0.2;
 
-    /** The fraction of the original failure rate at which a plan counts as equally good. */
+    /** A smaller plan that fails at this fraction of the original failure rate should be accepted. */
     private static final double GOOD_RATE_FRACTION = 0.8;
 
-    /** The fraction of the original failure rate at which a plan counts as worse. */
+    /** A smaller plan that fails at only this fraction of the original failure rate should be rejected. */
     private static final double BAD_RATE_FRACTION = 0.25;
 
     private final Path file;
@@ -43,7 +44,7 @@ final class FailureCheck {
                         .add(trial.failed));
     }
 
-    /** Runs or replays one trial, and returns whether it reproduced the failure. */
+    /** Runs one trial or reuses its logged result, and returns whether the trial reproduced the failure. */
     boolean runTrial(Setup setup, BooleanSupplier run) {
         List<Boolean> results = trials.computeIfAbsent(setup.key(), key -> new ArrayList<>());
         List<Boolean> loggedResults = loggedTrials.getOrDefault(setup.key(), List.of());
@@ -57,9 +58,9 @@ final class FailureCheck {
     }
 
     /**
-     * Returns whether the setup fails about as often as the original.
+     * Returns whether the setup fails about as often as the run that is being shrunk.
      *
-     * @param rate the failure rate of the original
+     * @param rate the failure rate of the run that is being shrunk
      * @param run runs the setup once and returns whether it failed
      */
     boolean stillFails(Setup setup, double rate, BooleanSupplier run) {

@@ -125,7 +125,10 @@ record Matrix(
                     Objects.requireNonNullElse(weight, 1));
         }
 
-        /** Returns whether probing this entry could execute something it names: settings can hold paths, too. */
+        /**
+         * Returns whether querying this target's version and faults could execute a program that the entry names.
+         * Settings count, because they can hold paths.
+         */
         boolean mayNameExecutables() {
             return version.isPresent() || !hosts.isEmpty() || !set.isEmpty();
         }
@@ -154,7 +157,7 @@ record Matrix(
     record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional<Double> errors) {
         private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
 
-        /** An exceeded limit: its key in the file, and the message for people. */
+        /** An exceeded limit: its key in {@code nightly.yaml}, and a human-readable message. */
         record Exceeded(String id, String message) {}
 
         @JsonCreator
@@ -242,7 +245,10 @@ record Matrix(
                 : FaultCatalog.standard().variant(label.fault(), label.variant());
     }
 
-    /** Rejects an explicitly empty list, which would unexpectedly select everything, as an omitted list does. */
+    /**
+     * Copies a list. Rejects an explicitly empty list, which would unexpectedly select everything, as an omitted list
+     * does.
+     */
     private static <T> List<T> copy(String name, @Nullable List<T> list) {
         if (list != null && list.isEmpty()) {
             throw new InvalidValueException("/" + name, name + " is empty; omit it to test everything");
@@ -286,14 +292,14 @@ record Matrix(
         return parts.isEmpty() ? "" : "listed in the matrix but not tested: " + String.join("; ", parts);
     }
 
-    /** Returns whether {@code name}, a family or a variant, selects one of the {@code family:variant} names. */
+    /** Returns whether {@code name}, a fault family or variant, selects one of the {@code family:variant} names. */
     static boolean selectsAny(String name, List<String> variants) {
         return variants.stream()
                 .anyMatch(variant -> variant.equals(name)
                         || FaultLabel.parse(variant).fault().equals(name));
     }
 
-    /** Returns whether both matrices define the same campaign, ignoring {@code accept}. */
+    /** Returns whether this matrix and the other define the same campaign, ignoring {@code accept}. */
     boolean definesSameCampaign(Matrix other) {
         return targets.equals(other.targets)
                 && workloads.equals(other.workloads)

@@ -34,7 +34,7 @@ public final class MergedCampaign {
      * Merges the shards and writes the report.
      *
      * @param shardDirectories the shard directories, each with a {@code night.jsonl}
-     * @param campaign the destination; replaced if the shards contain all of its runs, so a merge can be repeated
+     * @param campaign the destination; replaced only if the shards contain all of its runs, so a merge can be repeated
      * @throws IllegalArgumentException if the shards do not belong to one campaign
      */
     public static CampaignReport of(List<Path> shardDirectories, CampaignDirectory campaign) {
@@ -87,7 +87,7 @@ public final class MergedCampaign {
         return first;
     }
 
-    /** Describes missing shards and the unfinished work of the others. */
+    /** Describes the missing shards and the unfinished work of the shards that are present. */
     private static Optional<String> missing(List<Path> shardDirectories) {
         List<CampaignShard> shards = shardDirectories.stream()
                 .flatMap(part -> CampaignShard.read(part).stream())
@@ -110,7 +110,7 @@ public final class MergedCampaign {
         return run.started() + " " + run.number() + " " + run.arguments();
     }
 
-    /** Removes the destination, unless it holds a shard or a run that no shard has. */
+    /** Removes the destination directory. Throws if it contains a shard, or a run that is in no shard. */
     private static void clear(CampaignDirectory campaign, List<Path> shardDirectories, Set<String> shardRuns) {
         boolean containsShard = shardDirectories.stream()
                 .anyMatch(part -> CampaignDirectory.at(part).path().startsWith(campaign.path()));
@@ -140,7 +140,8 @@ public final class MergedCampaign {
     }
 
     /**
-     * Relocates a run into the merged campaign. Canaries are named by shard, because each shard must detect its own.
+     * Relocates a run into the merged campaign. A canary run gets the name of its shard, because every shard must
+     * detect the canary's bug itself.
      */
     private static CampaignRun relocate(CampaignRun run, String part) {
         Path directory = Path.of(run.directory()).normalize();

@@ -18,18 +18,21 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
     private static final List<String> RANDOM_FAULT_OPTIONS =
             List.of("--optional-faults", "--fault-interval", "2s", "--time-limit", "20s");
 
-    /** A time limit that lets every targeted scenario run once. */
+    /** A time limit that lets every scenario of {@code --faults targeted} run once. */
     private static final List<String> TARGETED_FAULT_OPTIONS = List.of("--time-limit", "35s");
 
-    /** One run in this many enables self-checks. The others match production, where self-checks are off. */
+    /**
+     * One run in this many enables the system's internal assertions. The other runs match production, where the
+     * assertions are off.
+     */
     private static final int SELF_CHECK_PERIOD = 3;
 
     private static final String RATE = "--rate";
     private static final double LOWEST_RATE = 50;
     private static final double HIGHEST_RATE = 3000;
-    /** The median latency in milliseconds below which the rate is raised. */
+    /** The median latency in milliseconds below which the request rate is raised. */
     private static final double LOW_LATENCY_MS = 20;
-    /** The median latency in milliseconds above which the rate is lowered. */
+    /** The median latency in milliseconds above which the request rate is lowered. */
     private static final double HIGH_LATENCY_MS = 100;
 
     PlannedRun {
@@ -50,8 +53,8 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
     }
 
     /**
-     * Returns this run with a rate adapted to the latencies of earlier runs on the same target. Runs with an explicit
-     * rate, an unthrottled workload or no faults are unchanged.
+     * Returns this run with a request rate adapted to the latencies of earlier runs on the same target. Runs with an
+     * explicit rate, an unthrottled workload or no faults are unchanged.
      */
     PlannedRun withAdaptedRate(List<CampaignRun> runs) {
         double rate = Systems.workload(workload).defaultRate();

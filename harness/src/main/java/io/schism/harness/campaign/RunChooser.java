@@ -26,23 +26,26 @@ final class RunChooser {
 
     private static final int CANDIDATES = 50;
 
-    /** One run in this many uses targeted faults, if the target has all the faults that they need. */
+    /**
+     * One run in this many uses {@code --faults targeted}, if the system supports every fault that those scenarios
+     * need.
+     */
     private static final int TARGETED_PERIOD = 4;
 
     /**
-     * The first fault sets for each target, run with every general workload: repeated leader loss, loss of all nodes,
-     * and restarts that force clients to fail over. Of 30 servers with a seeded bug, those that passed a run with
-     * random faults failed under the first two sets.
+     * The faults of the first runs on each target: repeated leader loss, loss of all nodes, and restarts that force
+     * clients to fail over. Each set runs with {@link #GENERAL} or with each of its fallback workloads. Of 30 servers
+     * with a seeded bug, those that passed a run with random faults failed under the first two sets.
      */
     private static final List<List<String>> INITIAL_FAULT_SETS = List.of(
             List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
 
     /** The workload that covers most of a key-value API. */
     private static final String GENERAL = "store";
-    /** The substitutes for targets that do not support {@link #GENERAL}. */
+    /** The workloads to use on targets that do not support {@link #GENERAL}. */
     private static final List<String> FALLBACK_WORKLOADS = List.of("append", "register");
 
-    /** The age assigned to a pair that was never covered. */
+    /** The age, in runs, assigned to a pair that was never covered. */
     private static final long NEVER = 1_000_000;
 
     private final List<CampaignTarget> targets;
@@ -61,14 +64,16 @@ final class RunChooser {
         this.seed = seed;
     }
 
-    /** Records a run, such as one from an earlier campaign, as covered. */
+    /** Marks the workload and fault pairs of a run as covered. The run may come from an earlier campaign. */
     void remember(String target, String workload, List<String> faults) {
         totalRuns++;
         runs.merge(target, 1L, Long::sum);
         pairs(target, workload, faults).forEach(pair -> covered.put(pair, totalRuns));
     }
 
-    /** Returns a run of the least recently covered pairs, on the target with the fewest runs for its weight. */
+    /**
+     * Returns a run that covers the least recently covered pairs, on the target with the fewest runs for its weight.
+     */
     PlannedRun next() {
         Random random = new Random(seed + totalRuns * 0x9E3779B97F4A7C15L);
         CampaignTarget target = targets.stream()
@@ -157,7 +162,9 @@ final class RunChooser {
         return pairs;
     }
 
-    /** Describes how many pairs these runs covered. Only verified faults count. */
+    /**
+     * Describes how many workload-fault pairs and fault-family pairs these runs covered. Only verified faults count.
+     */
     String coverage(List<CampaignRun> runs) {
         Set<String> covered = new HashSet<>();
         runs.forEach(run -> covered.addAll(pairs(run.target(), run.workload(), run.verifiedFaults())));

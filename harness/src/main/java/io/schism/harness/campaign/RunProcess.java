@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
 public final class RunProcess {
-    /** Generous, because a 20 s run takes up to two minutes on a busy machine with setup, recovery and checking. */
+    /**
+     * The timeout is generous, because on a busy machine a 20 s run takes up to two minutes with setup, recovery and
+     * checking.
+     */
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration GRACE = Duration.ofSeconds(30);
@@ -55,7 +58,10 @@ public final class RunProcess {
             @Nullable Path directory,
             Duration took) {}
 
-    /** A started run, stored so that the next command can adopt it if this one is killed. */
+    /**
+     * A started child process. It is stored on disk so that, if the parent Schism process is killed, the next one can
+     * adopt the run's outcome.
+     */
     private record StartedRun(long pid, Instant at, List<String> command) {
         StartedRun {
             Objects.requireNonNull(at, "at");
@@ -82,7 +88,7 @@ public final class RunProcess {
         this.baseDirectory = baseDirectory.toAbsolutePath();
     }
 
-    /** Returns the arguments that a user would pass to {@code ./schism}, including this command's {@code --plugin}. */
+    /** Returns the arguments that a user would pass to {@code ./schism}, including the parent's {@code --plugin}. */
     List<String> userArguments(List<String> arguments) {
         int pluginIndex = schism.indexOf(PLUGIN_OPTION);
         List<String> command =
@@ -97,8 +103,8 @@ public final class RunProcess {
     }
 
     /**
-     * Runs {@code schism} with arguments that start at {@code test}. If a killed command had already started the same
-     * run, adopts its outcome instead. Call {@link #recorded} once the outcome is stored.
+     * Runs {@code schism} with arguments that start at {@code test}. If an earlier parent process started the same run
+     * and was then killed, returns the outcome of that run instead. Call {@link #recorded} once the outcome is stored.
      */
     public Outcome run(List<String> arguments) {
         List<String> command = new ArrayList<>(schism);
@@ -112,7 +118,7 @@ public final class RunProcess {
         }
     }
 
-    /** Marks the last outcome as stored, so that no later command adopts it. */
+    /** Marks the last outcome as stored, so that no later Schism process adopts it. */
     public void recorded() {
         try {
             Files.deleteIfExists(markerFile());
@@ -135,7 +141,7 @@ public final class RunProcess {
             try {
                 AtomicFile.write(markerFile(), Json.line(startedRun));
             } catch (RunStoreException e) {
-                // The run continues, but cannot be adopted if this command is killed.
+                // The run continues, but cannot be adopted if this process is killed.
             }
             return startedRun;
         } catch (IOException e) {
@@ -143,7 +149,10 @@ public final class RunProcess {
         }
     }
 
-    /** Awaits an orphaned run. Returns empty if there is none, or if it had other arguments or left no verdict. */
+    /**
+     * Awaits a run whose parent process was killed. Returns empty if there is no such run, or if it had other arguments
+     * or left no verdict.
+     */
     private Optional<Outcome> adoptOrphan(List<String> command) {
         Optional<StartedRun> startedRun =
                 JsonLines.read(markerFile(), StartedRun.class).stream().findFirst();

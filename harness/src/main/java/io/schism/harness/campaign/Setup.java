@@ -120,7 +120,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return lines.toString();
     }
 
-    /** Returns the key of this setup in the trial log. */
+    /** Returns the key that identifies this setup in the trial log of {@link FailureCheck}. */
     String key() {
         return options + " " + settings + " "
                 + faults.stream()

@@ -46,9 +46,9 @@ public final class Shrink {
     private static final String UNFINISHED =
             "\nThe search did not finish, so a smaller run may exist. Run ./schism shrink to resume it.\n";
     private static final String CONTROL_HINT = "Use --control KEY=VALUE to name a setting that avoids the bug.";
-    /** The maximum number of trials that estimate the initial failure rate. */
+    /** The maximum number of runs used to estimate the initial failure rate. */
     private static final int INITIAL_TRIALS = 6;
-    /** The maximum number of trials with only the faults that were active during the violation. */
+    /** The maximum number of runs with only the faults that were active during the violation. */
     private static final int ACTIVE_FAULT_TRIALS = 3;
     /** The period after healing in which a fault still counts as active, because its effect may be delayed. */
     private static final Duration EFFECT_DELAY = Duration.ofSeconds(1);
@@ -157,7 +157,8 @@ public final class Shrink {
     }
 
     /**
-     * Shrinks until nothing more can be removed or the budget is spent, then writes the plan and the steps.
+     * Shrinks until nothing more can be removed or the budget is spent, then writes the fault plan and the steps to
+     * reproduce.
      *
      * @return the steps to reproduce the failure; empty if it was not reproduced
      */
@@ -210,7 +211,8 @@ public final class Shrink {
     }
 
     /**
-     * Returns whether the faults active during the violation reproduce it, which usually removes most faults at once.
+     * Returns whether the faults that were active during the violation suffice to reproduce it. If so, most faults can
+     * usually be removed at once.
      */
     private boolean failsWithActiveFaultsOnly() {
         int left = original.faults().size() - activeFaultsOnly.faults().size();
@@ -263,7 +265,10 @@ public final class Shrink {
         }
     }
 
-    /** Tests the removal of each remaining fault, so that the steps report measured rather than inferred effects. */
+    /**
+     * Tests the removal of each remaining fault, so that the steps to reproduce report each fault's measured rather
+     * than inferred effect.
+     */
     private void tryWithoutEach() {
         for (PlannedFault fault : smallest.faults()) {
             List<PlannedFault> others = without(fault);
@@ -308,7 +313,8 @@ public final class Shrink {
                     + CONTROL_HINT;
         }
         try {
-            // If the control failed equally often, this many runs would all pass with a probability of at most 5%.
+            // If the control run failed as often as the shrunk run, this many control runs would all pass with a
+            // probability of at most 5%.
             long requiredRuns = Math.round(
                     Math.ceil(Math.log(FailureCheck.FALSE_ACCEPT_RATE) / Math.log(1 - check.rate(smallest))));
             for (long i = 0; i < requiredRuns; i++) {

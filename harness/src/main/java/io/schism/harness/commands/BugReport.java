@@ -53,7 +53,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
         return attempts.stream().filter(Trial::isInvalid).count();
     }
 
-    /** Returns the number of reproductions and their (lower) median duration. */
+    /** Returns the number of invalid attempts and their (lower) median duration. */
     Measured measured() {
         List<Long> seconds = attempts.stream()
                 .filter(Trial::isInvalid)

@@ -90,7 +90,7 @@ final class BugsCommand extends Subcommand {
                 if (refusal.isPresent()) {
                     err().println("schism: " + refusal.get());
                     err().flush();
-                    skipped |= bug.example().isEmpty() || !names.isEmpty(); // building the examples is optional
+                    skipped |= bug.example().isEmpty() || !names.isEmpty(); // example plug-ins are optional
                     continue;
                 }
                 out.print((reports.isEmpty() ? "" : "\n") + details(bug));

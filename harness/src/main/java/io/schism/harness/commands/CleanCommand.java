@@ -58,7 +58,7 @@ final class CleanCommand extends Subcommand {
         PrintWriter out = out();
         List<String> messages = new ArrayList<>();
         for (Path mount : FuseMounts.all()) {
-            // RUN/disks/NODE
+            // Mount points have the form RUN/disks/NODE.
             int names = mount.getNameCount();
             if (names > 2 && isSelected(mount.getName(names - 3))) {
                 messages.add(
@@ -73,7 +73,7 @@ final class CleanCommand extends Subcommand {
         Optional<String> failure = unreachable.isEmpty() ? removeContainers(messages) : Optional.empty();
         messages.addAll(nodeData());
         if (run.isEmpty()) {
-            messages.addAll(ScratchFiles.removeOrphans()); // their names do not say which run they belong to
+            messages.addAll(ScratchFiles.removeOrphans()); // file names do not identify the run
         }
         messages.forEach(out::println);
         if (messages.isEmpty() && failure.isEmpty()) {
@@ -146,7 +146,7 @@ final class CleanCommand extends Subcommand {
         return lines;
     }
 
-    /** Returns whether a process of the run is alive. Each one has the run directory on its command line. */
+    /** Returns whether a process of the run is alive. Every such process has the run directory on its command line. */
     private static boolean inUse(Path run) {
         return ProcessHandle.allProcesses()
                 .anyMatch(process -> process.info()

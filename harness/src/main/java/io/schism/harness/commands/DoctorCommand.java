@@ -120,7 +120,7 @@ final class DoctorCommand extends Subcommand {
         }
     }
 
-    /** Formats a finding as one line. It is never wrapped, because its hint may be a command to paste. */
+    /** Formats a check's result as one line. The line is never wrapped, because it may contain a command to paste. */
     private static String line(DoctorCheck finding) {
         return String.format(
                 "%3s  %-9s %s%n",
@@ -130,8 +130,8 @@ final class DoctorCommand extends Subcommand {
     }
 
     /**
-     * Formats a table with a row per fault and a column per target. General notes and the numbered reasons for
-     * unavailable faults follow it.
+     * Formats a table with a row per fault and a column per environment and system. General notes and the numbered
+     * reasons for unavailable faults follow the table.
      */
     private static String table(Map<String, List<DoctorCheck>> targets) {
         Map<String, Map<String, String>> rows = new LinkedHashMap<>();

@@ -132,7 +132,10 @@ public final class Main implements Runnable {
         return line;
     }
 
-    /** Runs the chosen command. picocli passes exceptions to {@link #handleExecutionError}, but lets errors through. */
+    /**
+     * Runs the chosen command and reports any {@link Error}, because picocli passes only exceptions to
+     * {@link #handleExecutionError}.
+     */
     private static int execute(ParseResult parsed) {
         try {
             return new CommandLine.RunLast().execute(parsed);
@@ -197,7 +200,7 @@ public final class Main implements Runnable {
             return ExitCode.USAGE.number();
         }
         if (e instanceof EnvironmentException || e instanceof RunStoreException) {
-            // The first line says what is wrong and how to fix it. The end of a node's log may follow.
+            // The first line says what is wrong and how to fix it. The tail of a node's log may follow.
             String[] lines = String.valueOf(e.getMessage()).split("\\R", 2);
             printError(line.getErr(), lines[0]);
             if (lines.length > 1) {

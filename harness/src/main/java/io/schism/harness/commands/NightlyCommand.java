@@ -120,7 +120,7 @@ final class NightlyCommand extends Subcommand {
         return ExitCode.of(report.verdict()).number();
     }
 
-    /** Reports an invalid matrix as a usage error. */
+    /** Calls the supplier, and reports an invalid {@code --matrix} file as a usage error. */
     private static <T> T usage(Supplier<T> readsMatrix) {
         try {
             return readsMatrix.get();
@@ -129,7 +129,7 @@ final class NightlyCommand extends Subcommand {
         }
     }
 
-    /** Returns the shard index (0) or the shard count (1) from {@code --shard}. */
+    /** Returns the shard number from {@code --shard} if {@code which} is 0, or the shard count if it is 1. */
     private int part(int which) {
         Matcher matcher = SHARD.matcher(shard);
         if (!matcher.matches() || Integer.parseInt(matcher.group(1)) > Integer.parseInt(matcher.group(2))) {

@@ -141,7 +141,7 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
     }
 
     private void printSummary(RunOutcome outcome) {
-        // The summary has colors of its own and sanitizes what it quotes.
+        // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
         SafeWriter.printTrusted(
                 out,
                 "\n"
@@ -150,7 +150,10 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
         out.print(suggestion(outcome.record().info()));
     }
 
-    /** Returns a hint to add faults if the run had none by default, as some systems do to keep a first run quick. */
+    /**
+     * Returns a hint to add faults if the run had none by default. Some systems default to no faults to keep a first
+     * run quick.
+     */
     static String suggestion(RunInfo run) {
         boolean faultsSpecified = run.commandLine().stream()
                 .anyMatch(argument -> List.of("--faults", "--plan", "--nemesis").contains(argument.split("=", 2)[0]));

@@ -9,7 +9,8 @@ import picocli.CommandLine;
 
 /**
  * A command-line parser that also accepts {@linkplain Aliases aliases} and conventions of other tools. Arguments are
- * translated before they are parsed, so commands and the repeat command of a run see only the current spellings.
+ * translated before they are parsed, so subcommands and the command line recorded with a run see only the current
+ * spellings.
  */
 final class Spellings extends CommandLine {
     private static final String TIME_LIMIT = "--time-limit";

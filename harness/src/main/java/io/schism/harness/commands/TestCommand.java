@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 final class TestCommand extends Subcommand {
-    /** The options that a plan replaces. */
+    /** The options that {@code --plan} replaces. */
     private static final List<String> REPLACED_BY_PLAN =
             List.of("--faults", "--optional-faults", "--intensity", "--targets", "--keep-quorum", "--fault-interval");
 

@@ -41,7 +41,7 @@ final class TestHelp {
         test.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> options(help, false));
     }
 
-    /** Makes the command's usage message show all options. Those that belong to no section come last. */
+    /** Makes the command's usage message show all options. Options that belong to no section come last. */
     static void showAll(CommandLine test) {
         test.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> options(help, true));
     }

@@ -33,7 +33,7 @@ interface ClusterSystem extends TestedSystem {
         return CustomNodes.tryCall(() -> cluster().ready(node.name()), deadline).orElse(false);
     }
 
-    /** Returns the leader that the cluster reports, or empty if it is not one of the given nodes. */
+    /** Returns the leader that the cluster reports, or empty if that leader is not one of the given nodes. */
     default Optional<Node> reportedLeader(List<Node> nodes, Duration deadline) {
         return CustomNodes.tryCall(cluster()::leader, deadline)
                 .flatMap(leader -> leader)

@@ -22,7 +22,8 @@ public abstract class ContainerCluster implements Cluster {
         this.containers = List.copyOf(containers);
     }
 
-    // The check stays under the former name, so that it also applies to subclasses that override or call that method.
+    // The check stays in the deprecated missing(), so that it also applies to subclasses that override or call
+    // missing().
     /**
      * Provides the default {@link #unsupportedReason}: no container engine is reachable.
      *

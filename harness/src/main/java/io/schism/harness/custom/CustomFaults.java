@@ -17,7 +17,10 @@ final class CustomFaults {
             "pause", List.of("pause", "resume", "ready"),
             "partition", List.of("cut", "heal", "droppedMessages"));
 
-    /** The current name of each deprecated method that enables a feature. Existing plug-ins still override them. */
+    /**
+     * Maps each deprecated method that enables a feature to its current name. Existing plug-ins still override the
+     * deprecated methods.
+     */
     private static final Map<String, String> ALIASES =
             Map.of("mend", "heal", "lost", "droppedMessages", "copy", "stateHash");
 
@@ -82,10 +85,10 @@ final class CustomFaults {
     }
 
     /**
-     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are never called for
-     * processes.
+     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are never called on a
+     * {@link ProcessCluster}.
      *
-     * @throws IllegalArgumentException if it overrides one
+     * @throws IllegalArgumentException if the cluster overrides such a method
      */
     static void rejectIgnoredOverrides(ProcessCluster cluster) {
         List<String> ignored = Arrays.stream(Cluster.class.getMethods())
@@ -116,7 +119,10 @@ final class CustomFaults {
                         && each.getDeclaringClass() != ProcessCluster.class);
     }
 
-    /** Checks whether the cluster overrides a method or its alias. An overload with other parameters does not count. */
+    /**
+     * Checks whether the cluster overrides a method under its current or deprecated name. An overload with other
+     * parameters does not count.
+     */
     private static boolean isImplemented(Cluster cluster, String name) {
         return Arrays.stream(ProcessCluster.class.getMethods()) // includes the methods of Cluster
                 .anyMatch(method -> canonicalName(method).equals(name) && overrides(cluster, method));
@@ -126,7 +132,9 @@ final class CustomFaults {
         return ALIASES.getOrDefault(method.getName(), method.getName());
     }
 
-    /** Returns the partition shapes between nodes. The harness cannot partition user-defined clients. */
+    /**
+     * Returns the partition variants that cut links between nodes. The harness cannot partition user-defined clients.
+     */
     private static List<String> nodePartitions() {
         return FaultCatalog.standard().family("partition").variants().stream()
                 .map(variant -> variant.name())

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Partitions links through {@link Cluster#cut}. Cuts are reference-counted, so a link heals with its last cut. */
+/**
+ * Partitions links through {@link Cluster#cut}. Cuts are reference-counted, so a link heals only when the last
+ * partition that cuts it ends.
+ */
 final class CustomLinks implements NetworkControl {
     private final Cluster cluster;
     private final Map<Link, Integer> cuts = new HashMap<>();
@@ -63,7 +66,10 @@ final class CustomLinks implements NetworkControl {
         };
     }
 
-    /** Removes each link from {@code cutLinks} once it is released, so a retry continues with the links that failed. */
+    /**
+     * Releases the links and removes each released link from {@code cutLinks}, so that a retry continues with the links
+     * that failed.
+     */
     private synchronized void release(List<Link> cutLinks) {
         List<FaultException> failures = new ArrayList<>();
         for (Link link : List.copyOf(cutLinks)) {

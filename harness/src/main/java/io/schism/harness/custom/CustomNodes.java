@@ -44,7 +44,7 @@ final class CustomNodes implements Environment, ProcessControl {
     /** The error of each node's last failed restart; removed after a successful restart. */
     private final Map<Node, String> restartErrors = new ConcurrentHashMap<>();
 
-    /** Uses daemon threads, because a call to a paused node may block forever. */
+    /** Runs calls into user code on daemon threads, because a call to a paused node may block forever. */
     private static final ExecutorService CALL_EXECUTOR =
             Executors.newCachedThreadPool(DaemonThread.named("schism-ready"));
 
@@ -157,7 +157,8 @@ final class CustomNodes implements Environment, ProcessControl {
     }
 
     /**
-     * Returns the exception from {@link Cluster#restart} or {@link Cluster#ready}, because the log location is unknown.
+     * Returns the exception from {@link Cluster#restart} or {@link Cluster#ready} in place of a log tail, because the
+     * location of the node's log is unknown.
      */
     @Override
     public String logTail(Node node, int lines) {

@@ -181,8 +181,8 @@ final class PluginClassLoader extends URLClassLoader {
     }
 
     /**
-     * Hides Schism's service providers from a library that the plug-in bundles. They implement Schism's copy of the
-     * service interface, which makes SLF4J print warnings.
+     * Hides Schism's service providers from a library that the plug-in bundles. Those providers implement Schism's copy
+     * of the service interface rather than the plug-in's, which makes SLF4J print warnings.
      */
     @Override
     public Enumeration<URL> getResources(String name) throws IOException {

@@ -157,8 +157,8 @@ public abstract class ProcessCluster implements Cluster {
     public record Copy(long position, long digest) {}
 
     /**
-     * Returns patterns for the log files in {@link ProcessNode#data}, such as {@code "glob:log/*.log"}. Required, with
-     * {@link #snapshotFiles}, for the {@code corrupt-file} fault. Empty by default.
+     * Returns patterns for the Raft log files in {@link ProcessNode#data}, such as {@code "glob:log/*.log"}. Required,
+     * with {@link #snapshotFiles}, for the {@code corrupt-file} fault. Empty by default.
      */
     protected List<String> logFiles() {
         return List.of();
@@ -192,7 +192,7 @@ public abstract class ProcessCluster implements Cluster {
         return address.getHostString() + ":" + address.getPort();
     }
 
-    /** Returns 3 by default. */
+    /** Returns the number of nodes; 3 by default. */
     @Override
     public int nodes() {
         return 3;

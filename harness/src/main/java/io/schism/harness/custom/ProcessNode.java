@@ -11,7 +11,7 @@ import java.util.List;
  * @param number the node number, starting at 1
  * @param clientPort the port to listen on for clients
  * @param peerPorts the ports to listen on for peers
- * @param advertisedPorts the advertised port for each peer port; network faults are injected there
+ * @param advertisedPorts for each peer port, the port that peers connect to; network faults are injected there
  * @param data the absolute path of the data directory, which starts empty and survives a kill
  * @param joins whether the node joins a running cluster instead of bootstrapping one; it must then start with an empty
  *     membership and wait for {@link ProcessCluster#changeMembers} to add it

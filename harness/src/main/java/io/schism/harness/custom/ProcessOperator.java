@@ -24,7 +24,10 @@ final class ProcessOperator
                 CatchUpMembership.MemberApi<ProcessOperator.NodeConnection>,
                 OperatorClient.QuorumFinder<ProcessOperator.NodeConnection> {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
-    /** Allows for a partitioned leader that holds a change until it steps down, after which the new leader is tried. */
+    /**
+     * The timeout of a membership change. It allows for a partitioned leader that blocks the change until it steps
+     * down, after which the change is sent to the new leader.
+     */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     private final ProcessCluster cluster;
@@ -33,7 +36,10 @@ final class ProcessOperator
     private final OperatorClient<NodeConnection> operator;
 
     /**
-     * @param joining the nodes that join instead of bootstrapping on their next start; membership changes add to it
+     * Creates an operator for one run.
+     *
+     * @param joining the nodes that join instead of bootstrapping on their next start; membership changes add nodes to
+     *     this set
      */
     ProcessOperator(ProcessCluster cluster, LeaderFinder leaders, Set<Node> joining, Environment environment) {
         this.cluster = cluster;

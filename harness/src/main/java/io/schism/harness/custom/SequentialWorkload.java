@@ -19,10 +19,10 @@ import java.util.random.RandomGenerator;
 
 /** Invokes the methods of a specification class with random arguments on many independent keys. */
 record SequentialWorkload(SequentialClass model, String prefix) implements SessionWorkload {
-    /** Kept small so that calls often use the same values. */
+    /** The number of distinct argument values; small, so that calls often use the same values. */
     private static final int VALUES = 5;
 
-    /** Kept small because each state is rebuilt by replaying all earlier changes. */
+    /** Few calls are made per key, because each model state is rebuilt by replaying all earlier changes. */
     private static final int CALLS_PER_KEY = 60;
 
     @Override

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The order in which the choices of one question are shown. A choice has a <em>key</em>, its letter in the lesson's
- * texts, and a <em>label</em>, the letter that the learner sees. Immutable.
+ * The order in which the choices of a multiple-choice question are shown. A choice has a <em>key</em>, its letter in
+ * the lesson's text file, and a <em>label</em>, the letter that the learner sees. Immutable.
  *
  * @param keys the keys in display order
  */
@@ -16,7 +16,7 @@ public record ChoiceOrder(List<Character> keys) {
         keys = List.copyOf(keys);
     }
 
-    /** Returns the choices of a scene in the order of its texts. */
+    /** Returns the choices of a question in the order in which the lesson's text file lists them. */
     public static ChoiceOrder of(Lesson.Scene scene, Phrases phrases) {
         List<Character> keys = new ArrayList<>();
         if (scene instanceof Lesson.Remedy remedy) {
@@ -36,12 +36,12 @@ public record ChoiceOrder(List<Character> keys) {
         return new ChoiceOrder(shuffled);
     }
 
-    /** Returns the label under which a choice is shown. */
+    /** Returns the letter that the learner sees for the choice that has this letter in the text file. */
     public char label(char key) {
         return (char) ('a' + keys.indexOf(key));
     }
 
-    /** Returns the key of the choice with the given label. */
+    /** Returns the letter in the text file for the choice that the learner sees under this letter. */
     char key(char label) {
         return keys.get(label - 'a');
     }

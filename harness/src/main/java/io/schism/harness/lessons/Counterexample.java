@@ -31,7 +31,10 @@ final class Counterexample {
         this.calls = EvidenceCalls.of(evidence.operations(), run.history());
     }
 
-    /** Returns the shortest description of any evidence, or the checker's reason if no evidence can be described. */
+    /**
+     * Describes the violation that takes the fewest phrases, or returns the checker's reason if no violation can be
+     * described.
+     */
     static List<Phrase> of(RunRecord run) {
         String reason = run.result() == null ? "" : run.result().reason();
         return parts(run.result())

@@ -35,7 +35,7 @@ public sealed interface Experiment {
      */
     record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {}
 
-    /** An event that shows that a run exercised the behavior in question. */
+    /** An event whose occurrence shows that a run exercised the behavior that the lesson is about. */
     enum RequiredEvent {
         /** All faults were verified. No other event is required. */
         FAULTS,
@@ -62,7 +62,10 @@ public sealed interface Experiment {
             cut = List.copyOf(cut);
         }
 
-        /** Returns the links to cut for a partition between two sides, such as {@code 12} and {@code 345}. */
+        /**
+         * Returns a simulation of a partition between two sides, given as node numbers such as {@code 12} and
+         * {@code 345}.
+         */
         static Simulated split(String side, String other, Outcome expected) {
             List<String> cut = new ArrayList<>();
             for (String one : side.split("")) {

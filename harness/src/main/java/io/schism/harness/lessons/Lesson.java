@@ -3,10 +3,11 @@ package io.schism.harness.lessons;
 import java.util.List;
 
 /**
- * A lesson. Texts are looked up by lesson number and scene name. Immutable.
+ * A lesson of {@code schism learn}: a sequence of multiple-choice questions, called scenes. The texts are looked up by
+ * lesson number and scene name. Immutable.
  *
  * @param number the argument of {@code ./schism learn NUMBER}
- * @param seconds the approximate running time on two cores, excluding input; 0 if no servers are started
+ * @param seconds the approximate running time on two cores, excluding waits for input; 0 if no servers are started
  */
 public record Lesson(int number, int seconds, List<Scene> scenes) {
     public Lesson {
@@ -15,20 +16,20 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
 
     /** A multiple-choice question (a, b, c, …) and the experiments that answer it. */
     public sealed interface Scene {
-        /** Returns the prefix of this scene's text keys. */
+        /** Returns the name of this question, which prefixes the keys of its texts in {@link Phrases}. */
         String name();
 
         /** Returns the letter of the correct choice. */
         char correctChoice();
     }
 
-    /** A scene in which the learner predicts the outcome of an experiment. */
+    /** A question that asks the learner to predict the outcome of an experiment. */
     public record Prediction(String name, char correctChoice, Experiment experiment) implements Scene {}
 
     /**
-     * A scene in which the learner chooses a fix, and the experiment is repeated with that fix.
+     * A question that asks the learner to choose a fix. The lesson's experiment is then repeated with the chosen fix.
      *
-     * @param changes the experiment for each choice, in letter order
+     * @param changes the experiment with each fix applied: first for choice a, then for choice b, and so on
      */
     public record Remedy(String name, char correctChoice, List<Experiment> changes) implements Scene {
         public Remedy {

@@ -16,15 +16,18 @@ public final class LessonCatalog {
     private static final String SERVERS = "--system ratis --nodes 3 ";
 
     /**
-     * Each client of the stale leader keeps writing to it at least once a second. Ratis 3.3.0 does not step down as
-     * long as the election timeout is longer than that interval.
+     * Partitions the leader. Each of its clients keeps writing to it at least once a second, and a Ratis 3.3.0 leader
+     * does not step down as long as the election timeout is longer than that interval.
      */
     private static final String PARTITIONED_LEADER = "--workload versioned-register --rate 100 --concurrency 4n"
             + " --plan builtin:partition-leader --time-limit 11s --set election-timeout=2s --set read=";
 
     private static final String PAUSED_LEADER = SERVERS + "--workload register --rate 50 --concurrency 2n"
             + " --plan builtin:pause-leader-briefly --time-limit 5s --set read=logged";
-    /** Uses three clients, so that one in three pauses while holding the lock. With more, it would be one in six. */
+    /**
+     * Uses three clients, so that one client in three pauses while holding the lock. With more clients, only one in six
+     * would.
+     */
     private static final String LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 10s --workload ";
 
     /** The partition is longer than the client timeout, but too short for a new leader to be elected. */
@@ -219,7 +222,10 @@ public final class LessonCatalog {
 
     private LessonCatalog() {}
 
-    /** Creates a lesson with one prediction and one remedy scene, in which the second remedy is correct. */
+    /**
+     * Creates a lesson with two questions: predict the outcome of the demonstration, then choose among the remedies.
+     * The second remedy is the correct one.
+     */
     private static Lesson lesson(
             int number, int seconds, char answer, Experiment demonstration, Experiment... remedies) {
         return new Lesson(

@@ -132,7 +132,7 @@ public final class Playthrough {
         }
     }
 
-    /** Asks the question and returns the key of the chosen answer. */
+    /** Asks the question and returns the chosen answer's letter in the lesson's text file, not its shuffled letter. */
     private char ask(Scene scene, ChoiceOrder order) {
         String choices = order.keys().stream()
                 .map(key -> "  " + order.label(key) + "  " + phrases.format(scene.name() + "." + key))

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Combines several checkers; the worst verdict wins. A checker that throws yields unknown and does not affect the
- * others. After a partially injected destructive fault or a harness failure, only earlier operations are checked.
+ * others. If the harness failed, or a destructive fault was only partially injected, only the operations before that
+ * event are checked.
  *
  * @param name the name of the combined result
  * @param checkers the checkers to run on the history
@@ -22,10 +23,16 @@ import java.util.stream.Collectors;
  *     with the same name
  */
 public record CombinedChecker(String name, List<Checker> checkers, List<CheckResult> findings) implements Checker {
-    /** The nemesis phase of a partially injected fault. Its {@code since} field is the start of the injection. */
+    /**
+     * The {@code phase} of the nemesis operation that marks a partially injected fault. The operation's {@code since}
+     * field is the start of the injection.
+     */
     static final String HALF_DONE = "half-done";
 
-    /** The nemesis phase of a harness failure. Its {@code since} field is the time of the failure. */
+    /**
+     * The {@code phase} of the nemesis operation that marks a harness failure. The operation's {@code since} field is
+     * the time of the failure.
+     */
     static final String HARNESS_FAILED = "harness-failed";
 
     public CombinedChecker {
@@ -78,7 +85,10 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
                 .toList());
     }
 
-    /** Downgrades a violation to unknown unless it precedes the cutoff. Some checkers use data outside the history. */
+    /**
+     * Downgrades a violation to unknown unless it precedes the cutoff, the time of the harness failure or partial
+     * fault. Truncating the history is not enough, because some checkers use data outside the history.
+     */
     private static CheckResult downgradeAfterCutoff(CheckResult part, long cutoff) {
         return part.verdict() == Verdict.INVALID && part.firstViolationTime().orElse(cutoff) >= cutoff
                 ? CheckResult.unknown(

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes what language runtimes print for an uncaught exception or a panic, in the lines of one log. A stack trace
- * alone does not count, because systems log many handled exceptions during faults. Python is the exception: its
- * tracebacks look the same either way. Not thread-safe.
+ * alone does not count, because systems log many handled exceptions during faults. Python tracebacks do count, because
+ * they look the same for handled and uncaught exceptions. Not thread-safe.
  */
 final class CrashParser {
     /** The start of a line that contains the error itself. */
@@ -28,7 +28,7 @@ final class CrashParser {
             "terminate called after ", // C++
             "# A fatal error has been detected by the Java Runtime"));
 
-    /** Rust before 1.73 and C++ without an exception object print a single line. */
+    /** Matches the single-line crash messages of Rust before 1.73, and of C++ without an exception object. */
     private static final Pattern SINGLE_LINE = Pattern.compile("thread '.*' panicked at |terminate called without ");
 
     /** Phrases that uncaught-exception handlers log after a prefix: Ratis, Kafka, Go's HTTP server, Kubernetes. */
@@ -44,7 +44,10 @@ final class CrashParser {
     private long pendingLine;
     /** The last Python exception. It is held back because the next traceback may continue its chain. */
     private @Nullable Crash python;
-    /** The line after the last caret. Node.js prints the error there, and its version when it exits because of it. */
+    /**
+     * The line after the last caret ({@code ^}) marker. Node.js prints an error there, and prints its own version
+     * afterwards if the error ends the process.
+     */
     private @Nullable Crash afterCaret;
 
     private enum State {
@@ -88,7 +91,7 @@ final class CrashParser {
         }
     }
 
-    /** Reports what is still pending at the end of the log. */
+    /** Reports any crash that is still pending at the end of the log. */
     void finish() {
         flushPython();
         if (state != State.IDLE && state != State.AFTER_CARET) {

@@ -79,8 +79,9 @@ public final class Doctor {
     }
 
     /**
-     * Returns the availability of each fault, preceded by the packet manipulation method if there is a choice. Returns
-     * a single finding with the reason if the environment cannot create nodes of this system.
+     * Returns the availability of each fault. If the environment has several ways to manipulate packets, the first
+     * entry names the one in use. Returns a single failed check with the reason if the environment cannot create nodes
+     * of this system.
      *
      * @param environment {@code local}, {@code docker} or {@code ssh}
      * @param name the name of the system

@@ -108,7 +108,10 @@ public final class Environments {
                 : DockerEnvironment.create(engine, options);
     }
 
-    /** Registers the system's data files, so that corrupting an unknown kind of file is rejected before the run. */
+    /**
+     * Registers the system's data files with the disks, so that a fault that corrupts a kind of file that the system
+     * does not declare is rejected before the run.
+     */
     private static NodeDisks withDataFiles(NodeDisks disks, TestedSystem system) {
         disks.files(system.dataFiles());
         return disks;

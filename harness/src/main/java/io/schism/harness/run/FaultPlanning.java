@@ -42,7 +42,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the faults of a run: generated from the seed, read from a file, or targeted during the run. */
+/**
+ * Plans the faults of a run: generated from the seed, read from a file, or chosen during the run ({@code --faults
+ * targeted}).
+ */
 final class FaultPlanning {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
 
@@ -77,7 +80,10 @@ final class FaultPlanning {
         return selected;
     }
 
-    /** Returns the controls that the faults may need. Can be called before the environment exists. */
+    /**
+     * Returns the controls (over processes, links, disks, and so on) that the faults may need. Can be called before the
+     * environment exists.
+     */
     Set<Control<?>> needs() {
         if (configuration.targeted()) {
             return FaultScenario.needs(catalog);
@@ -150,7 +156,7 @@ final class FaultPlanning {
 
     /**
      * Describes a requested fault family that was never injected, or a planned fault that is scheduled after the end of
-     * the run. If faults are optional, any one injected fault suffices.
+     * the run; empty if there is neither. If faults are optional, injecting any one of them suffices.
      */
     Optional<String> missing(NemesisSummary summary) {
         if (configuration.targeted() && summary.injectedFamilies().isEmpty()) {
@@ -199,8 +205,8 @@ final class FaultPlanning {
     }
 
     /**
-     * Starts delaying one node at a time to provoke stale reads. Applies only to local nodes, whose traffic is proxied
-     * anyway; returns null otherwise.
+     * Starts delaying the replication traffic of one node at a time, to provoke stale reads. Applies only to workloads
+     * that probe for stale reads on local nodes, whose traffic is proxied anyway; returns null otherwise.
      */
     @Nullable LaggingNode startLaggingNode(Controls controls, Workload workload) {
         return workload.probesForStaleReads()

@@ -27,7 +27,9 @@ public final class Heap {
         return Optional.empty();
     }
 
-    /** Returns the size of the heap, the given state, and how to enlarge the heap. */
+    /**
+     * Returns a message with the size of the heap, the given state (such as "is full"), and how to enlarge the heap.
+     */
     static String describe(String state) {
         long megabytes = Runtime.getRuntime().maxMemory() / MEGABYTE;
         return "the Java heap of " + megabytes + " MB " + state

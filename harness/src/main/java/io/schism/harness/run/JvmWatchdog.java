@@ -20,7 +20,7 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
 
     private final Runnable stop;
     private final @Nullable UncaughtExceptionHandler previous = Thread.getDefaultUncaughtExceptionHandler();
-    /** Released when a thread dies, to free memory for the teardown. */
+    /** A block of memory that is released when a thread dies, to leave room for the teardown. */
     private final AtomicReference<byte @Nullable []> reserve = new AtomicReference<>(new byte[RESERVE_BYTES]);
 
     private final AtomicReference<@Nullable Death> death = new AtomicReference<>();
@@ -70,12 +70,15 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
         }
     }
 
-    /** Returns whether a thread has died. It may have been a proxy, so the cluster must not be tested any further. */
+    /**
+     * Returns whether a thread has died. That thread may have run a network proxy, so the cluster must not be tested
+     * any further.
+     */
     boolean threadDied() {
         return death.get() != null;
     }
 
-    /** Returns the death of the first thread that died, if any. */
+    /** Returns the failure of the first thread that died, if any. */
     Optional<InternalFailure> failure() {
         return Optional.ofNullable(death.get())
                 .map(first -> new InternalFailure(
@@ -96,7 +99,8 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     public void close() {
         closed = true;
         reserve.set(null);
-        // A concurrent run may have installed its handler on top. This one then stays in the chain and only delegates.
+        // A concurrent run may have installed its handler after this one. This handler then stays in the chain and only
+        // delegates.
         if (equals(Thread.getDefaultUncaughtExceptionHandler())) {
             Thread.setDefaultUncaughtExceptionHandler(previous);
         }

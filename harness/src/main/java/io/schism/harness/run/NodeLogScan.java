@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reports the uncaught exceptions and panics in the node logs of a run as notes. They do not change the verdict: a node
- * may panic on purpose, for example when a fault has corrupted its files.
+ * Reports the uncaught exceptions and panics in the node logs of a run as notes. The notes do not change the verdict: a
+ * node may panic on purpose, for example when a fault has corrupted its files.
  */
 public final class NodeLogScan {
     private static final int MAX_NOTES = 5;
@@ -126,8 +126,8 @@ public final class NodeLogScan {
     }
 
     /**
-     * Passes on each line with its number. Truncates long lines, so that a log without line breaks cannot fill the
-     * heap.
+     * Passes each line and its number to the action. Truncates long lines, so that a log without line breaks cannot
+     * fill the heap.
      */
     private static void forEachLine(Reader reader, ObjLongConsumer<String> action) throws IOException {
         char[] buffer = new char[8_192];

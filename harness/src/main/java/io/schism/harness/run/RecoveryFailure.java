@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /** Explains why a cluster did not recover: which nodes are down, after which fault, and with which errors. */
 final class RecoveryFailure {
-    /** Nodes that restart together exit at slightly different times. */
+    /** How long to wait for unhealthy nodes to exit. Nodes that restart together crash at slightly different times. */
     private static final Duration SETTLE = Duration.ofSeconds(3);
 
     /** Bounds the whole diagnosis, because a container engine may hang. */
@@ -35,7 +35,7 @@ final class RecoveryFailure {
     private static final int LOG_LINES = 200;
     private static final int MAX_ERROR_LENGTH = 300;
 
-    /** The fault families that stop a node and start it again on its data. */
+    /** The fault families that stop a node and restart it with its existing data. */
     private static final Set<String> RESTARTING = Set.of("kill", "terminate", "restart", "power");
 
     /** Patterns for the log line that explains an exit, most specific first. */
@@ -44,7 +44,7 @@ final class RecoveryFailure {
                     + "|\"level\":\"(fatal|panic)\"|\\bFATAL\\b| C \\| "),
             Pattern.compile("(?i)error|exception|fatal|panic|fail"));
 
-    /** The message and the error of a JSON log line, which otherwise consists of metadata and a stack trace. */
+    /** Matches the message and error fields of a JSON log line. The other fields are metadata and a stack trace. */
     private static final Pattern JSON_FIELD = Pattern.compile("\"(?:msg|error)\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
     private RecoveryFailure() {}

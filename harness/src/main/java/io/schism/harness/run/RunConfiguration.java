@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param hosts the SSH destinations for the {@code ssh} environment
  * @param faults the faults, in the syntax of {@code --faults}
  * @param optionalFaults whether the run can be valid although a listed fault was never injected
- * @param targets the allowed fault targets; empty uses those of the intensity
- * @param faultInterval the mean time between fault starts; empty uses that of the intensity
+ * @param targets the allowed fault targets; empty uses the default of {@code --intensity}
+ * @param faultInterval the mean time between fault starts; empty uses the default of {@code --intensity}
  * @param plan a {@code faults.jsonl} or {@code builtin:NAME} to replay instead of a generated plan
  * @param rate the total operations per second; 0 means no limit
  * @param operationsPerKey the operations per key; 0 derives the number from the rate

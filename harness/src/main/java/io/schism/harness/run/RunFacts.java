@@ -70,7 +70,10 @@ final class RunFacts {
         return system;
     }
 
-    /** Rejects options that have no effect on a system that starts its own nodes, so that runs do not report them. */
+    /**
+     * Rejects options that have no effect on a system that starts its own nodes, so that a run does not report options
+     * that it ignored.
+     */
     private static void rejectIgnoredOptions(RunConfiguration configuration) {
         SystemType type = configuration.system();
         if (!type.startsOwnNodes()) {

@@ -74,7 +74,10 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         return log;
     }
 
-    /** Opens the files. Without the detector's thread, a stall is a gap on the clock between opening and closing. */
+    /**
+     * Opens the files without starting the stall detector's thread. The whole time from opening to closing then counts
+     * as one gap on the clock, and is recorded as a stall if it is long enough.
+     */
     static RunLog open(RunDirectory directory, RunInfo info, Clock clock) {
         try {
             return new RunLog(
@@ -121,8 +124,8 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /**
-     * Runs {@code work}, which re-adds a node with empty state, and records it so that checkers allow for the lost
-     * state.
+     * Runs {@code work}, which re-adds a node with empty state, and records it as a membership fault so that checkers
+     * allow for the lost state.
      */
     void readmit(Node node, Runnable work) {
         long id = nextId();
@@ -156,7 +159,10 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         }
     }
 
-    /** Records a stall as a fault of all nodes. It has no {@code planned} line, so a replay of the plan omits it. */
+    /**
+     * Records a stall of the harness as a fault on all nodes. The stall has no {@code planned} line in
+     * {@code faults.jsonl}, so a replay of the plan omits it.
+     */
     private void recordStall(long from, long to) {
         long id = nextId();
         String name = "harness stall of " + Formats.duration(to - from);
@@ -208,7 +214,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         recorder.recordNemesis(family, value);
     }
 
-    /** Returns a violation if a power failure of all these nodes definitely lost acknowledged writes. */
+    /** Returns a violation if a power failure of all the given nodes definitely lost acknowledged writes. */
     Optional<CheckResult> unsavedWrites(List<Node> nodes) {
         return unsaved.findViolation(recorder.history(), nodes);
     }
@@ -227,7 +233,10 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         return recorder.history();
     }
 
-    /** Returns the coverage of the run. Snapshots are counted only after the log is closed. */
+    /**
+     * Returns a checker that counts the failure-prone conditions that occurred in the run. Snapshot installations are
+     * counted only after this log is closed.
+     */
     CoverageChecker coverage() {
         return new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
     }
@@ -242,7 +251,10 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         return NearMisses.since(time.toNanos(), info, directory.readFaults(), recorder.history());
     }
 
-    /** Writes the verdict, then its known-bug label and the report. If either of those fails, the verdict stays. */
+    /**
+     * Writes the verdict, then the known-bug label and the report. The verdict remains even if labeling or reporting
+     * fails.
+     */
     RunOutcome conclude(CheckResult result, History history, Function<RunRecord, Optional<BugLabel>> recognition) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
@@ -267,7 +279,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
             directory.writeReport(Report.html(record, directory.path().toString()));
             Report.picture(record).ifPresent(directory::writePicture);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // The page contains arbitrary responses of the system; an error in it must not lose the verdict.
+            // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
             note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
             directory.writeVerdict(result, List.copyOf(notes), label);
             record = record(finalInfo, result, history);

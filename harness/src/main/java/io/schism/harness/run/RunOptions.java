@@ -261,7 +261,8 @@ public final class RunOptions {
     }
 
     /**
-     * Returns whether faults are targeted. Some workloads default to that unless an option configures random faults.
+     * Returns whether the run uses {@code --faults targeted}. Some workloads default to targeted faults, unless an
+     * option configures random faults.
      */
     private boolean targeted(Workload selectedWorkload) {
         boolean randomFaultsConfigured =

@@ -56,7 +56,7 @@ public final class RunProgress {
         return stoppedAfter != null;
     }
 
-    /** Returns how far into its phase the run was stopped, or zero if it was not stopped. */
+    /** Returns how long the phase had been running when the stop was requested, or zero if the run was not stopped. */
     Duration stoppedAfter() {
         return Objects.requireNonNullElse(stoppedAfter, Duration.ZERO);
     }

@@ -30,7 +30,10 @@ final class RunVerdict {
         findings.add(CheckResult.unknown(what, reason));
     }
 
-    /** Records that the cluster did not recover. This precedes the nemesis's problems, which are its symptoms. */
+    /**
+     * Records that the cluster did not recover. This finding is listed first, because any problems that the nemesis
+     * reported are its symptoms.
+     */
     void notRecovered(String reason) {
         findings.add(0, CheckResult.unknown("recovery", reason));
     }
@@ -40,18 +43,24 @@ final class RunVerdict {
         findings.add(violation);
     }
 
-    /** Records the loss of the environment. It comes first because it explains any other problem. */
+    /**
+     * Records that contact with the environment was lost. This finding is listed first, because it explains any other
+     * problem.
+     */
     void environmentLost(String message) {
         findings.add(0, CheckResult.unknown("environment", message));
     }
 
-    /** Records an internal failure of the environment. It comes first because it may explain everything else. */
+    /**
+     * Records an internal failure of the environment. This finding is listed first, because it may explain all others.
+     */
     void internalFailure(InternalFailure failure) {
         findings.add(0, CheckResult.unknown("harness", failure.message() + "; later operations were not checked"));
     }
 
     /**
-     * Records that the harness could not finish the run. This comes first, because it explains other unknown results.
+     * Records that the harness could not finish the run. This finding is listed first, because it explains other
+     * unknown results.
      */
     void harnessFailed(String reason) {
         findings.add(0, CheckResult.unknown("harness", reason));
@@ -112,7 +121,7 @@ final class RunVerdict {
         findings.add(CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details));
     }
 
-    /** Adds a checker to those of the workload. */
+    /** Adds a checker that runs in addition to the workload's checkers. */
     void add(Checker checker) {
         checkers.add(checker);
     }

@@ -12,7 +12,10 @@ import java.time.Duration;
  * @see io.schism.checkers.history.Stalls
  */
 final class StallDetector implements AutoCloseable {
-    /** The usual election timeout. Shorter gaps are normal on a busy machine, and the checkers allow for them. */
+    /**
+     * The shortest gap that counts as a stall, equal to a typical election timeout. Shorter gaps are normal on a busy
+     * machine, and the checkers allow for them.
+     */
     static final Duration THRESHOLD = Duration.ofSeconds(1);
 
     private static final Duration INTERVAL = Duration.ofMillis(50);

@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class TestRun {
-    /** The engine waits this much longer than the client, whose own timeout error is more informative. */
+    /**
+     * The engine waits this much longer for a call than the client does, because the client's own timeout error is more
+     * informative.
+     */
     private static final Duration CALL_GRACE = Duration.ofSeconds(2);
 
     private static final Duration FINAL_READS_TIMEOUT = Duration.ofSeconds(30);
@@ -115,7 +118,7 @@ public final class TestRun {
             }
         } catch (RuntimeException failure) {
             if (log == null) {
-                system.finish(); // its recordings may explain the failure
+                system.finish(); // closes the system's recordings, which may explain the failure
                 throw setupFailure(failure, store, directory);
             }
             recordAbort(failure, log, verdict);

@@ -16,18 +16,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Detects lost writes when the cluster does not recover from a power failure, so that no read can reveal them. The
- * fault first blocks fsync on all nodes. A write that is invoked and acknowledged after that is on no disk when the
- * nodes die. Thread-safe.
+ * Detects lost writes when the cluster does not recover from a power failure, in which case no read can reveal the
+ * loss. The power fault first blocks fsync on all nodes. A write that is invoked and acknowledged after that is on no
+ * disk when the nodes die. Thread-safe.
  */
 final class UnsavedWrites {
     /** The operations that always modify state. */
     private static final Set<String> WRITES = Set.of("put", "write");
 
-    /** The losses by fault ID. A fault's first evidence is recorded before any node restarts. */
+    /** The power failures by fault ID. Only a fault's first verification is kept, which precedes any node restart. */
     private final ConcurrentMap<Integer, Loss> losses = new ConcurrentHashMap<>();
 
-    /** A node added by a membership fault does not lose power and may still hold the write. */
+    /**
+     * Whether a membership fault may have added a node. Such a node does not lose power and may still hold the write.
+     */
     private volatile boolean othersMayHaveJoined;
 
     /**
@@ -39,7 +41,7 @@ final class UnsavedWrites {
      */
     private record Loss(long stalled, long dead, List<Node> nodes) {}
 
-    /** Records the event if it is evidence of a power failure or belongs to a membership fault. */
+    /** Records the event if it verifies a power failure or belongs to a membership fault. */
     void record(FaultEvent event) {
         if (event.planned().fault().equals("membership")) {
             othersMayHaveJoined = true;
@@ -55,7 +57,7 @@ final class UnsavedWrites {
     }
 
     /**
-     * Returns the violation, if any.
+     * Returns an invalid result if an acknowledged write was definitely lost, and otherwise empty.
      *
      * @param nodes all nodes of the cluster
      */

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one setting against the user's requirements. Immutable.
+ * Checks one setting (a heartbeat interval and an election timeout) against the user's limits on leader pauses and
+ * failover time. Immutable.
  *
  * @param conditions the network and disk conditions
- * @param timeouts the setting
+ * @param timeouts the setting to check
  * @param pause the longest leader pause that must not cause an election; zero for no requirement
  * @param maxOutage the highest acceptable p90 failover time; empty for no requirement
  */
@@ -23,7 +24,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
     /**
      * The result of a check.
      *
-     * @param verdict valid only if every requirement was measured and met
+     * @param verdict valid only if the requirements on pause tolerance and failover time were measured and met
      * @param findings the unmet requirements, or the reason for an unknown verdict
      */
     public record Result(Verdict verdict, List<String> findings) {
@@ -65,7 +66,9 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         return problems;
     }
 
-    /** Returns why the setting does not tolerate the pause in the simulation; empty if it does. Starts no cluster. */
+    /**
+     * Returns why, in the simulation, the leader pause can cause an election; empty if it cannot. Starts no cluster.
+     */
     public Optional<String> simulatedPauseProblem(Way way, long seed) {
         Duration tolerated =
                 Forecast.of(conditions, timeouts, way, conditions.sync(), seed).toleratedPause();
@@ -75,7 +78,11 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
                         + " tolerates up to " + Timeouts.format(tolerated) + " (simulated).");
     }
 
-    /** Checks the requirements against the measurement, and against the simulation for what was not measured. */
+    /**
+     * Checks that the timeouts tolerate the leader pause and meet the limit on p90 failover time. Uses the results from
+     * the real cluster, and the simulation for what the measurement may have missed: rare pause timings, and packet
+     * loss or disk delay that this machine cannot inject.
+     */
     public Result evaluate(Measurement measured, Forecast simulated) {
         List<String> problems = new ArrayList<>();
         if (!simulated.works()) {
@@ -87,7 +94,10 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         return verdictOf(measured, problems);
     }
 
-    /** Returns invalid for a consistency violation or an unmet requirement, and valid only given enough failovers. */
+    /**
+     * Returns invalid if the history is not linearizable or {@code unmet} lists a problem. Returns valid only if the
+     * measurement finished with enough failovers and a valid history, and otherwise unknown.
+     */
     static Result verdictOf(Measurement measured, List<String> unmet) {
         List<String> problems = new ArrayList<>(unmet);
         if (measured.violatesConsistency()) {

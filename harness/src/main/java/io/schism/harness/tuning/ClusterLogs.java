@@ -22,7 +22,7 @@ import java.util.Set;
  *
  * @param files the number of files read
  * @param pauses late heartbeats, slow syncs and JVM pauses, longest first
- * @param elections the elections in time order, each once however many members logged it
+ * @param elections the elections in time order, each listed once even if several members logged it
  * @param unparsed {@code FILE:LINE} of each line that announces a pause or an election but could not be parsed
  */
 public record ClusterLogs(int files, List<Duration> pauses, List<Election> elections, List<String> unparsed) {
@@ -107,7 +107,8 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
             change.previous().ifPresent(previous -> previousLeaders.put(Term.of(change), previous));
         }
 
-        // A restarted node logs the current leader. That line consumes the start, so it explains no later election.
+        // A restarted node logs the current leader. Match the start with that line, so that the start cannot explain a
+        // later election.
         Set<LeaderChange> afterStart = new HashSet<>();
         logs.stream()
                 .flatMap(LogParser::starts)
@@ -170,10 +171,10 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
 
     /**
      * Returns whether a pause can have caused an election that ended at the given time. A node logs a pause when it
-     * resumes, so the election often precedes the line; split votes can delay it by a few timeouts.
+     * resumes, so the election often precedes that log line; split votes can delay the election by a few timeouts.
      */
     private static boolean canCause(Pause pause, Instant election) {
-        // Followers count from the last heartbeat, which can precede the pause by a fifth of the timeout.
+        // Followers time out relative to the last heartbeat, which can precede the pause by a fifth of the timeout.
         Duration shortest = pause.electionTimeout().multipliedBy(4).dividedBy(5);
         return pause.length().compareTo(shortest) >= 0
                 && pause.end()

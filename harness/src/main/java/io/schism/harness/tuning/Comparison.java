@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares settings of a plugin system by measurement alone, since it has no simulation model. Immutable.
+ * Compares settings of a plugin system by measurement alone, since there is no simulation model for it. Immutable.
  *
  * @param pause the longest leader pause that must not cause an election; zero for no requirement
  * @param maxOutage the highest acceptable p90 failover time; empty for no requirement
@@ -19,7 +19,10 @@ import java.util.Optional;
 public record Comparison(Way way, Duration pause, Optional<Duration> maxOutage, long seed) {
     private static final int MAX_FAILOVERS = 60;
 
-    /** Placeholder timeouts: a cluster is healthy after one stable second, and has a minute to recover. */
+    /**
+     * Stands in for the plugin's unknown timeouts. With these values, a cluster counts as healthy after one stable
+     * second, and has a minute to recover.
+     */
     private static final Timeouts PLACEHOLDER_TIMEOUTS = new Timeouts(Duration.ofMillis(800), Duration.ofSeconds(2));
 
     /** The result for one setting, labelled as on the command line. */
@@ -57,7 +60,10 @@ public record Comparison(Way way, Duration pause, Optional<Duration> maxOutage, 
                         .min(Comparator.comparing(row -> row.measured.outages().median()));
     }
 
-    /** Returns valid if there is a best setting; invalid if consistency was violated or every setting failed. */
+    /**
+     * Returns valid if any setting can be recommended; invalid if consistency was violated or every setting is invalid;
+     * otherwise unknown.
+     */
     public static Verdict verdict(List<Row> rows) {
         if (best(rows).isPresent()) {
             return Verdict.VALID;

@@ -142,7 +142,10 @@ public record Conditions(
         return machines.map(Machines::sync).orElse(Duration.ofMillis(2));
     }
 
-    /** Describes the requested conditions without measured values, so that equal commands give equal text. */
+    /**
+     * Describes the conditions that the user requested, without measured values, so that the same command always yields
+     * the same text.
+     */
     public String describeRequest() {
         return machines.isEmpty()
                 ? toString()
@@ -168,7 +171,7 @@ public record Conditions(
     }
 
     /**
-     * Creates the system with these settings. The user's settings take precedence.
+     * Creates the system with the given timeout settings. The user's {@code --set} values take precedence.
      *
      * @throws IllegalArgumentException if the system rejects a setting
      */
@@ -195,7 +198,10 @@ public record Conditions(
                 "pre-vote", "on"));
     }
 
-    /** Returns a copy without the conditions that this machine cannot impose: loss needs root, slow disks FUSE. */
+    /**
+     * Returns a copy without the conditions that this machine cannot impose: packet loss needs root, and slow disks
+     * need FUSE.
+     */
     Conditions supportedLocally() {
         return new Conditions(
                 system,
@@ -255,7 +261,7 @@ public record Conditions(
         return Delay.atLeast(roundTrip.dividedBy(2).plus(LOOPBACK), jitter.dividedBy(2));
     }
 
-    /** Caches the probe for slow disks, which starts a process. */
+    /** Caches whether this machine can slow down disks, because finding out starts a process. */
     private static final class Disks {
         static final boolean CAN_BE_SLOWED = probe();
 

@@ -36,7 +36,8 @@ public final class FailoverTrials implements AutoCloseable {
     }
 
     /**
-     * Measures failovers, then stops the cluster. Pauses and failures alternate, so that each pause hits a new leader.
+     * Measures failovers, then stops the cluster. Leader pauses and leader failures alternate, so that each pause hits
+     * a new leader.
      *
      * @param pause the length of leader pauses; zero for none
      * @param maxFailovers the maximum number of failovers
@@ -72,7 +73,7 @@ public final class FailoverTrials implements AutoCloseable {
         } finally {
             close();
         }
-        if (Thread.currentThread().isInterrupted()) { // leave the log unfinished, so that a search can resume
+        if (Thread.currentThread().isInterrupted()) { // leave the trial log unfinished, so tuning can resume
             return Measurement.read(timeouts, directory).aborted("interrupted");
         }
         TrialLog.end(directory, problem);

@@ -7,7 +7,7 @@ import io.schism.harness.simulation.Outages.Way;
 import java.time.Duration;
 
 /**
- * The simulated behaviour of one setting. Immutable.
+ * The simulated behavior of one setting: a heartbeat interval and an election timeout. Immutable.
  *
  * @param timeouts the setting
  * @param median the p50 failover time

@@ -7,7 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The forecasts of all candidate settings under the same conditions. Immutable. */
+/**
+ * The simulated results of all candidate settings (pairs of heartbeat interval and election timeout) under the same
+ * conditions. Immutable.
+ */
 public record Grid(List<Forecast> settings) {
     private static final int[] STEPS = {50, 60, 80, 100, 120, 150, 200, 250, 300, 400};
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
@@ -47,8 +50,9 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * Returns the longest pause for which a search can recommend a setting, if the given pause exceeds it. Simulates
-     * only the longest election timeout, and only for a pause that needs it.
+     * Returns the longest leader pause that any candidate setting tolerates with a 10% margin, if the given pause
+     * exceeds that limit; otherwise empty. Simulates only the longest election timeout, and only if the pause is long
+     * enough to make that timeout a candidate.
      */
     public static Optional<Duration> exceededPauseLimit(Conditions conditions, Duration pause, Way way, long seed) {
         return candidates(conditions, pause).stream()
@@ -74,7 +78,10 @@ public record Grid(List<Forecast> settings) {
         }
     }
 
-    /** Returns the fastest setting that tolerates the pause, if any. Near ties go to the longest heartbeat interval. */
+    /**
+     * Returns the setting with the fastest failover that tolerates the leader pause, if any. Near ties go to the
+     * longest heartbeat interval.
+     */
     public Optional<Forecast> best(Duration pause) {
         List<Forecast> eligible = settings.stream()
                 .filter(each -> each.works() && each.toleratedPause().compareTo(pause) >= 0)
@@ -98,12 +105,15 @@ public record Grid(List<Forecast> settings) {
                 .findFirst();
     }
 
-    /** Returns the best setting that tolerates 25% longer pauses, as a fallback if the measurement fails. */
+    /**
+     * Returns the best setting that tolerates 25% longer pauses than the baseline, as a fallback if the baseline fails
+     * on the real cluster.
+     */
     public Optional<Forecast> safer(Forecast baseline) {
         return best(baseline.toleratedPause().multipliedBy(5).dividedBy(4));
     }
 
-    /** Returns the best setting for half the tolerated pause, if it fails over faster. */
+    /** Returns the best setting that tolerates half the baseline's pause, if it fails over faster than the baseline. */
     public Optional<Forecast> faster(Forecast baseline) {
         return best(baseline.toleratedPause().dividedBy(2))
                 .filter(each -> each.median().compareTo(baseline.median()) < 0);

@@ -172,7 +172,10 @@ public final class KeepAliveClients implements AutoCloseable {
         return expired;
     }
 
-    /** Returns whether one lease expires. Sends no keep-alives from {@code pauseStart} until {@code pauseEnd}. */
+    /**
+     * Acquires one lease, keeps it alive and returns whether it expired; empty if that cannot be determined. Sends no
+     * keep-alives from {@code pauseStart} until {@code pauseEnd}.
+     */
     private Optional<Boolean> expires(
             List<Session> nodes, Duration session, long first, long pauseStart, long pauseEnd) {
         long limit = first + session.plus(TIMEOUT).toNanos();

@@ -31,7 +31,7 @@ final class LogFiles {
     private static final String GZIP = "1f8b";
     private static final int MAGIC_BYTES = 4;
 
-    /** Formats that would otherwise pass for a log without events, by their magic number. */
+    /** Unsupported binary formats, by magic number. Read as text, such a file would look like a log without events. */
     private static final Map<String, String> UNSUPPORTED =
             Map.of("fd377a58", "xz", "28b52ffd", "zstd", "425a68", "bzip2", "504b0304", "zip", "4c504b53", "journal");
 
@@ -73,7 +73,8 @@ final class LogFiles {
      */
     static void read(Path file, ObjLongConsumer<String> consumer) throws IOException {
         try (InputStream bytes = new BufferedInputStream(new FileInputStream(file.toFile())) {
-                    // GZIPInputStream ignores the next member of `cat *.gz` if the pipe is empty at that moment.
+                    // GZIPInputStream skips the next gzip member of `cat *.gz` if the pipe happens to be empty, so
+                    // always report available data.
                     @Override
                     public synchronized int available() {
                         return 1;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Extracts pauses and leader changes from the lines of one log file of etcd or Apache Ratis. Messages are matched
- * anywhere in a line, so the encoder and any prefix of a log collector do not matter. Not thread-safe.
+ * anywhere in a line, so neither the log format (JSON or text) nor a log collector's prefix matters. Not thread-safe.
  */
 final class LogParser {
     /** The Raft group of etcd, which has only one. */
@@ -27,11 +27,12 @@ final class LogParser {
     private static final List<String> PAUSE_MARKERS =
             List.of("failed to send out heartbeat", "slow fdatasync", "sync duration of", "pause in JVM");
 
-    /** The length of a pause is the sum of the groups. */
+    /** Patterns for logged pauses. The length of a pause is the sum of the durations in the capture groups. */
     private static final List<Pattern> PAUSES = List.of(
             Pattern.compile("^(?=.*expected-duration" + JSON_VALUE + TIME + ").*exceeded-duration" + JSON_VALUE + TIME
                     + "\\\\*\""),
-            // capnslog prints one heartbeat interval but measures the excess over two, so it is captured twice.
+            // etcd's capnslog output prints one heartbeat interval but the excess over two intervals, so the interval
+            // is captured twice.
             Pattern.compile("on time \\(exceeded the (?=" + TIME + ")" + TIME + " timeout for " + TIME + "[,)]"),
             Pattern.compile("\"took" + JSON_VALUE + TIME + "\\\\*\""),
             Pattern.compile("sync duration of " + TIME + ","),
@@ -70,7 +71,7 @@ final class LogParser {
     /**
      * A pause that a node logged when it resumed.
      *
-     * @param member the etcd member that paused; empty for Ratis, or unless the file covers exactly one member
+     * @param member the etcd member that paused; empty for Ratis, or if the file does not cover exactly one member
      * @param electionTimeout the shortest election timeout at that time, as logged or assumed
      */
     record Pause(Duration length, Optional<Instant> end, Optional<String> member, Duration electionTimeout) {}
@@ -159,13 +160,18 @@ final class LogParser {
         return true;
     }
 
-    /** Parses a trigger. Truncates to seconds like etcd 3.4's Raft log, so that no election precedes its trigger. */
+    /**
+     * Parses the start of a node or of a leadership transfer. Truncates the time to seconds like etcd 3.4's Raft log,
+     * so that no election appears to precede its trigger.
+     */
     private static Optional<Trigger> trigger(String line) {
         return LogTimes.timestamp(line)
                 .map(time -> new Trigger(ratisGroup(line).orElse(ETCD), time.truncatedTo(ChronoUnit.SECONDS)));
     }
 
-    /** Returns the last group in the line, because the thread name before the message may contain another group. */
+    /**
+     * Returns the last Raft group in the line, because the thread name before the message may contain another group.
+     */
     private static Optional<String> ratisGroup(String line) {
         return line.contains("group-")
                 ? RATIS_GROUP
@@ -197,7 +203,10 @@ final class LogParser {
         return markers.stream().anyMatch(line::contains);
     }
 
-    /** Returns the pauses. If the log lacks the election timeout, assumes the system's default ratio or value. */
+    /**
+     * Returns the pauses. If the log lacks the election timeout, assumes the default: ten heartbeat intervals for etcd,
+     * 150 ms for Ratis.
+     */
     Stream<Pause> pauses() {
         Optional<String> member = members.size() == 1 ? members.stream().findAny() : Optional.empty();
         return pauses.stream()

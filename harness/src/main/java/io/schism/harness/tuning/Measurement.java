@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * The measured failovers of one setting. Immutable.
+ * The measured failovers of one setting (heartbeat interval and election timeout). Immutable.
  *
  * @param timeouts the setting
  * @param lost one entry for each failover
@@ -119,12 +119,18 @@ public record Measurement(
         return samples.isEmpty() ? Optional.empty() : Optional.of(new Distribution(samples).median());
     }
 
-    /** Returns the median time from detection to the first write, which timeouts do not control. */
+    /**
+     * Returns the median time from the first candidacy to the first successful write, which the timeouts do not
+     * control.
+     */
     Optional<Duration> recovery() {
         return median(each -> each.detection().map(detection -> each.outage().minus(detection)));
     }
 
-    /** A fault, with times in nanoseconds since the start of the measurement. */
+    /**
+     * A leader failure ({@code lost} is true) or a leader pause, and whether it caused an election. Times are
+     * nanoseconds since the start of the measurement.
+     */
     record Event(long from, long until, boolean lost, boolean election) {}
 
     /** Merges this measurement with a later one of the same setting. */

@@ -28,7 +28,10 @@ final class Probes implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_MS = 2000;
 
-    /** The key count: small, so that reads soon expose a stale leader, yet lost writes are not overwritten at once. */
+    /**
+     * The number of keys: few enough that reads soon expose a stale leader, yet enough that a lost write is not
+     * overwritten at once.
+     */
     private static final int KEYS = 20;
 
     private static final long READ_INTERVAL_NANOS = 50_000_000;
@@ -48,14 +51,14 @@ final class Probes implements AutoCloseable {
      *
      * @param clients opens a {@code register} client for a node
      * @param deadline the timeout of each write
-     * @param gap the interval between writes to the cluster; extended if it needs too many threads
+     * @param gap the interval between writes to the cluster; extended if that rate needs too many threads
      * @param history records all operations; must be closed after the probes
      */
     Probes(Function<Node, Client> clients, Environment environment, Duration deadline, Duration gap, Recorder history) {
         this.history = history;
         int nodes = environment.nodes().size();
         long nodeInterval = gap.toNanos() * nodes;
-        // Use enough threads that each one's previous write has completed or timed out before its next turn.
+        // Use enough threads that each thread's previous write has completed or timed out before its next write is due.
         int turns = (int) Math.min(MAX_THREADS_PER_NODE, deadline.toNanos() / nodeInterval + 2);
         long period = Math.max(turns * nodeInterval, deadline.toNanos() * turns / (turns - 1));
         long start = System.nanoTime();
@@ -106,7 +109,7 @@ final class Probes implements AutoCloseable {
                 latestKey = key;
             }
             process = completed(process, invocation, outcome);
-            // An overloaded machine skips missed turns instead of catching up.
+            // On an overloaded machine, skip the missed writes instead of catching up.
             next += period * Math.max(1, 1 + (System.nanoTime() - next - 1) / period);
         }
     }

@@ -49,7 +49,7 @@ final class RealCluster implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
     private static final long POLL_INTERVAL_MS = 5;
 
-    /** The poll interval for plugins, which may open a connection per poll. */
+    /** The poll interval for plugin systems, which may open a connection per poll. */
     private static final long PLUGIN_POLL_INTERVAL_MS = 100;
 
     private final TestedSystem system;
@@ -183,7 +183,7 @@ final class RealCluster implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Sleeps for a random part of the followers' timer cycle, so that faults hit every phase of it. */
+    /** Sleeps for a random part of the followers' election timer cycle, so that faults hit every phase of the cycle. */
     void sleepRandomPhase() {
         sleep(Duration.ofNanos(random.nextLong(cycle.toNanos() + 1)));
     }
@@ -240,7 +240,7 @@ final class RealCluster implements AutoCloseable {
         long limit = System.nanoTime() + recoveryTimeout.toNanos();
         long since = System.nanoTime();
         Optional<Leader> before = Optional.empty();
-        // Followers of other systems may refuse writes.
+        // The followers of a plugin system may refuse writes.
         int writable = plugin ? 1 : nodes().size();
         while (true) {
             Optional<Leader> leader = plugin
@@ -262,7 +262,7 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Returns a plugin system's leader if all nodes are healthy. The term is the highest in any log. */
+    /** Returns a plugin system's leader if all nodes are healthy. The term is the highest in any node's log output. */
     private Optional<Leader> pluginLeader() {
         if (!nodes().stream().allMatch(node -> system.healthy(environment, node, deadline))) {
             return Optional.empty();

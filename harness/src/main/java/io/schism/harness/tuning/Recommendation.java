@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param disk the mean disk latency fitted to the measured recovery time
  * @param grid all simulated settings
  * @param chosen the forecast of the recommended setting; empty if no setting qualifies
- * @param measured the measurements in order; the first was used to calibrate
+ * @param measured the measurements in order; the first was used to calibrate the simulation
  * @param rules the evaluated rules of thumb
  */
 public record Recommendation(
@@ -29,7 +29,10 @@ public record Recommendation(
         rules = List.copyOf(rules);
     }
 
-    /** Returns the measurement of the recommended setting, excluding the calibration. */
+    /**
+     * Returns the measurement of the recommended setting, ignoring the first measurement, which calibrated the
+     * simulation.
+     */
     public Optional<Measurement> confirmation() {
         return chosen.flatMap(setting -> measured.stream()
                 .skip(1)
@@ -45,7 +48,10 @@ public record Recommendation(
                 .reduce((first, last) -> last);
     }
 
-    /** Returns the measurement of the faster alternative; empty if it has too few failovers. */
+    /**
+     * Returns the measurement of an alternative that fails over faster but tolerates shorter pauses than the
+     * recommended setting; empty if it has too few failovers.
+     */
     public Optional<Measurement> fasterAlternative() {
         return chosen.flatMap(setting -> measured.stream()
                 .skip(1)
@@ -55,7 +61,10 @@ public record Recommendation(
                 .reduce((first, last) -> last));
     }
 
-    /** Returns valid if measurements confirm the setting; invalid if none qualifies or it violated consistency. */
+    /**
+     * Returns valid if measurements confirm the recommended setting; invalid if no setting tolerates the pause or the
+     * recommended one violated consistency; otherwise unknown.
+     */
     public Verdict verdict() {
         if (chosen.isEmpty()
                 || confirmation().filter(Measurement::violatesConsistency).isPresent()) {

@@ -71,7 +71,10 @@ public record RuleOfThumb(String rule, String outcome) {
                 .toList());
     }
 
-    /** Evaluates the session rule for a client with the leader's heartbeat interval and pause. */
+    /**
+     * Evaluates the rule "session timeout above two heartbeats plus the p99 round trip", for a client that sends
+     * keep-alives at the leader's heartbeat interval and pauses as long as the leader may.
+     */
     private static String session(
             Conditions conditions, Duration heartbeat, Duration slowest, Duration pause, long seed) {
         Duration timeout = heartbeat.multipliedBy(2).plus(slowest);

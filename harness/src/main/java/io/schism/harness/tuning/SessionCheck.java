@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Checks that a live client keeps its lease under a session timeout. Only etcd has leases. Immutable.
+ * Checks that a live client keeps its lease with a given TTL (session timeout). Only etcd has leases. Immutable.
  *
  * @param conditions the network and disk conditions
  * @param timeouts the cluster's timeouts

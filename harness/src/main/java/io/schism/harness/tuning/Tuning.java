@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds the setting with the lowest failover time that tolerates a pause: calibrates the simulator, simulates all
- * candidates, and confirms the best on a real cluster. Not thread-safe. An interrupt stops the cluster, and the next
- * search in the same directory resumes.
+ * Finds the heartbeat interval and election timeout with the lowest failover time that tolerate a leader pause:
+ * calibrates the simulator on a real cluster, simulates all candidates, and confirms the best on a real cluster. Not
+ * thread-safe. An interrupt stops the cluster, and the next search in the same directory resumes.
  */
 public final class Tuning {
     private static final int MAX_FAILOVERS = 40;
@@ -90,7 +90,10 @@ public final class Tuning {
         return new Recommendation(conditions, pause, disk, grid, chosen, measured, rules);
     }
 
-    /** Confirms a setting on a real cluster, falling back to safer ones if this machine adds pauses of its own. */
+    /**
+     * Confirms a setting on a real cluster, falling back to settings that tolerate longer pauses if this machine adds
+     * pauses of its own.
+     */
     private Forecast confirm(Forecast best, Grid grid) {
         Forecast chosen = best;
         Measurement measurement = measure("confirming", chosen.timeouts(), pause, 0.55);
@@ -123,7 +126,7 @@ public final class Tuning {
         return measurement.pausesWithElection() == 0 && !measurement.violatesConsistency();
     }
 
-    /** Returns the calibration setting: the default, or a longer timeout on a slow network. */
+    /** Returns the timeouts with which the simulation is calibrated: the defaults, or longer ones on a slow network. */
     private Timeouts first() {
         Duration election = conditions.roundTrip().plus(conditions.jitter()).multipliedBy(10);
         if (election.compareTo(conditions.defaultTimeouts().election()) <= 0) {
@@ -185,7 +188,7 @@ public final class Tuning {
         return measurement;
     }
 
-    /** Returns the directory of one cluster. A resumed measurement has several parts. */
+    /** Returns the directory of one cluster. A resumed measurement has several parts, each with its own cluster. */
     private Path directory(Timeouts timeouts, int part) {
         return outputDirectory.resolve(
                 (measured.size() + 1) + "-" + timeouts.heartbeat().toMillis() + "-"

@@ -41,8 +41,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each signature is tested with its bug and with look-alikes that it must not confirm. In every run, n3 leads term 2
- * and n1 leads term 3 from second 19. Processes 0, 1 and 2 connect to n1, n2 and n3.
+ * Tests the signature of each known bug with a run that has the bug, and with similar runs that the signature must not
+ * confirm. In every run, n3 leads term 2 and n1 leads term 3 from second 19. Processes 0, 1 and 2 connect to n1, n2 and
+ * n3.
  */
 class RecognitionTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -287,7 +288,7 @@ class RecognitionTest {
         call(key, 1, expirySecond, "read", null, false);
     }
 
-    /** A write at the new leader is acknowledged, and a later read by this process misses it. */
+    /** Adds a write that the new leader acknowledges, and a later read by the given process that misses the write. */
     private void staleRead(String key, int process) {
         call(key, 0, 10, "write", 3L, 3L);
         call(key, 0, 20, "write", 4L, 4L);

@@ -50,7 +50,7 @@ class CampaignTest {
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
-    /** Enough for the canary and two runs. */
+    /** A budget that covers the canary and two runs. */
     private static final Duration BUDGET = Duration.ofHours(1);
 
     @TempDir

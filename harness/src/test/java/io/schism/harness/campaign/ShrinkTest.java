@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shrinks against a fake Schism that fails whenever the plan has a partition and reads are weak. */
+/** Shrinks against a fake Schism that fails whenever the plan has a partition and {@code read=default} is set. */
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class ShrinkTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BugReportTest {
     @ParameterizedTest
     @CsvSource({
-        // expected outcome, exit codes of the attempts, exit code of the control run, as expected
+        // Columns: expected outcome, exit codes of the attempts, exit code of the control run, result of asExpected().
         "REPRODUCED, 1,     0, true",
         "REPRODUCED, 0 0 1, 0, true",
         "REPRODUCED, 2 1,   0, true",
@@ -69,7 +69,7 @@ class BugReportTest {
                 .isEmpty();
     }
 
-    /** The first run takes 10 s, the next 20 s, and so on. */
+    /** Returns a report in which the first attempt takes 10 s, the next 20 s, and so on. */
     private static BugReport report(Expected expected, String attemptExits, int controlExit) {
         KnownBug bug = new KnownBug(
                 "name",

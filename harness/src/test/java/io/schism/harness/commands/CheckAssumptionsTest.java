@@ -45,7 +45,7 @@ class CheckAssumptionsTest {
         assertThat(run.out() + run.err()).contains(text);
     }
 
-    /** Events are {@code process type f value time}. */
+    /** Each event is written as {@code process type f value time}. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # Grouped by client: a stale read, its control, and the override.
@@ -116,7 +116,7 @@ class CheckAssumptionsTest {
         assertResult(check(history + history, null), 0, "run 2 of 2");
     }
 
-    /** Calls are {@code f argument -> result}; the result {@code !} is a failure. */
+    /** Each call is written as {@code f argument -> result}; the result {@code !} is a failure. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             publish 1 -> 1; publish 2 -> 2; fetch nil -> [1]; fetch nil -> [] | | 2 | --rename fetch=NAME
@@ -154,7 +154,7 @@ class CheckAssumptionsTest {
         assertResult(check(history.toString(), options), exit, text);
     }
 
-    /** Rows are {@code client op value call return output}. */
+    /** Each Porcupine row is written as {@code client op value call return output}. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0 1 "a" 100 900 {}; 1 0 "" 200 300 {"Value":""}; 1 0 "" 950 990 {"Value":"a"} | | 0 | Op 0 is get

@@ -92,7 +92,10 @@ class CheckSourceAgreementTest {
         return file;
     }
 
-    /** Turns the history's directory into a run directory. */
+    /**
+     * Turns the history's directory into a run directory, and asserts that checking the directory and checking the file
+     * give the same result.
+     */
     private JsonNode checkAsRunAndAsFile(String workload, Path history) throws IOException {
         Files.writeString(
                 directory.resolve("run.json"),

@@ -58,7 +58,8 @@ class CustomSystemTest {
     }
 
     /**
-     * A valid verdict also shows that the partition was verified, with connections attributed to their source process.
+     * A valid verdict also shows that the partition was verified, which requires attributing each connection to the
+     * process that opened it.
      */
     @Test
     void passesFixedStoreUnderPartitions() throws Exception {
@@ -111,7 +112,7 @@ class CustomSystemTest {
                 .contains("--set read is not a setting");
     }
 
-    /** {@code .ci/outside} tunes a system that has elections. */
+    /** Covers only the usage error; {@code .ci/outside} tests tuning with a plug-in system that has elections. */
     @Test
     void tuneRejectsUnknownSetting() throws IOException {
         assertThat(ForkedJvm.output(

@@ -203,8 +203,8 @@ final class DiskFaultCleanupTest {
     }
 
     /**
-     * Returns the other live processes with a path of the run on their command line: Schism, its reaper, FUSE and the
-     * nodes.
+     * Returns the live processes that have a path of the run on their command line: Schism, its cleanup process, the
+     * FUSE server and the nodes.
      */
     private List<String> processes() {
         return ProcessHandle.allProcesses()

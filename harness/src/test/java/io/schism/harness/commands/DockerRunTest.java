@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class DockerRunTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    /** Enough acknowledged operations to include every operation type. */
+    /** The number of acknowledged operations that suffices to include every operation type. */
     private static final int MIN_ACKNOWLEDGED = 300;
 
     private static final String LABEL = "io.schism.run";

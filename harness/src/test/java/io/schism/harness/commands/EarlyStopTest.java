@@ -45,7 +45,8 @@ class EarlyStopTest {
             if (failure.equals("error")) {
                 BALLAST.add(new byte[1 << 30]);
             }
-            // Just above the limit of the watchdog: the old generation is two thirds of the heap.
+            // Fill half the heap, just above the watchdog's limit: two thirds of the old generation, which itself is
+            // two thirds of the heap.
             for (long remainingBytes = Runtime.getRuntime().maxMemory() / 2;
                     remainingBytes > 0;
                     remainingBytes -= 1 << 16) {

@@ -15,7 +15,7 @@ final class ForkedJvm {
     /**
      * Starts Schism.
      *
-     * @param outputFile the file that receives its output
+     * @param outputFile the file that receives its standard error; standard output is discarded
      */
     static Process start(Path outputFile, String... arguments) throws IOException {
         return start(outputFile, Map.of(), arguments);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the arguments of every known bug without running them. */
+/** Checks the command-line arguments of every known bug without starting a run. */
 class KnownBugsTest {
     @Test
     void namesAreUnique() {
@@ -50,7 +50,7 @@ class KnownBugsTest {
             }
         }
         String system = arguments.get(arguments.indexOf("--system") + 1);
-        if (Systems.names().contains(system)) { // .ci/outside runs the examples
+        if (Systems.names().contains(system)) { // .ci/outside covers the example plug-ins
             Settings.of(Systems.named(system).settings(), settings);
         }
     }

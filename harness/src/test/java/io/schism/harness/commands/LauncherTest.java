@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a copy of {@code ./schism} whose build is the class path of the tests. */
+/** Runs a copy of the {@code ./schism} launcher with a stub jar that points to the test class path. */
 @Timeout(120)
 class LauncherTest {
     @TempDir

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests runs against a private Docker daemon that is reached over TCP, or that stops, crashes or disappears during the
- * run. A helper script starts the daemon in its own network namespace so that it cannot disturb the host's.
+ * run. A helper script starts the daemon in its own network namespace, so that it cannot disturb the host's daemon.
  */
 @Tag("soak")
 @Timeout(400)

@@ -87,7 +87,10 @@ class SpellingsTest {
         }
     }
 
-    /** The reference includes the help of every command. Aliases that are ordinary words are matched in context. */
+    /**
+     * Searching the reference pages suffices, because they include the help of every command. An alias that is an
+     * ordinary word counts only where it appears as a name or an option value.
+     */
     @ParameterizedTest
     @MethodSource("aliases")
     void keepsEveryAliasOutOfHelpAndReference(Alias alias) throws IOException {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The controls are in {@link ClusterTestTest}: the same two stores without the failure are valid and invalid. */
+/**
+ * Tests runs in which the harness itself fails. {@link ClusterTestTest} has the control runs: without the failure, the
+ * correct store is valid and the store with stale reads is invalid.
+ */
 @Timeout(120)
 class InternalFailureTest {
     @TempDir

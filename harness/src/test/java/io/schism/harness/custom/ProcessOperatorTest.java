@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ProcessOperatorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The client socket that all nodes share. */
+    /** The listening socket that serves as the client port of every node. */
     private ServerSocket serverSocket;
 
     private List<NodeConfig> sites;

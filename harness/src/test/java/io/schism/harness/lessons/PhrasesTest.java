@@ -45,7 +45,7 @@ class PhrasesTest {
                 .toList());
     }
 
-    /** Picks every wrong remedy before the right one, so that the playthrough uses all texts of the lesson. */
+    /** Picks every wrong fix before the right one, so that playing the lesson displays all of its texts. */
     @ParameterizedTest
     @MethodSource("lessons")
     void hasNoMissingOrUnusedTexts(String language, Lesson lesson) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Generates {@code faults.md}: how faults are selected and planned, followed by the description of each family. */
+/** Generates {@code faults.md}: how faults are selected and planned, followed by a description of each fault family. */
 final class FaultPage {
     private static final String INTRODUCTION = """
             # Faults

@@ -22,7 +22,7 @@ class CombinedCheckerTest {
     private static final List<CheckResult> PARTIAL_FAULT =
             List.of(CheckResult.unknown("nemesis", "restore a snapshot was only partially injected: the disk is full"));
 
-    /** The seeded bug: a write is lost although no fault destroyed data. */
+    /** A write is lost although no fault destroyed data, so the violation counts. */
     @Test
     void reportsInvalidWhenWriteIsLost() {
         assertThat(check(List.of(), NO_FINDINGS).verdict()).isEqualTo(Verdict.INVALID);
@@ -42,7 +42,10 @@ class CombinedCheckerTest {
         assertThat(check(List.of(partialFault(45)), PARTIAL_FAULT).verdict()).isEqualTo(Verdict.INVALID);
     }
 
-    /** Findings from outside the history, such as two leaders in one term, cover the whole run. */
+    /**
+     * A finding from outside the history, such as two leaders in one term, covers the whole run and may therefore stem
+     * from the partial fault.
+     */
     @Test
     void downgradesExternalFindingAfterPartialFault() {
         List<CheckResult> findings = new ArrayList<>(PARTIAL_FAULT);

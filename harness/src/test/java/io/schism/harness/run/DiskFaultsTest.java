@@ -29,7 +29,7 @@ final class DiskFaultsTest {
     private static final int MAX_RUNS = 6;
     private static final String DISK_FAULT_PLAN = String.join(
             "\n",
-            // Crashing faults come last: while two nodes restart, writes fail and no fault can be verified.
+            // Faults that crash nodes come last: while two nodes restart, writes fail and no fault can be verified.
             planned(4, "2000ms", "disk", "slow-fsync", ",'parameters':{'target':'leader'}"),
             planned(2, "5500ms", "disk", "hung"),
             planned(1, "9000ms", "disk", "read-only"),

@@ -77,7 +77,10 @@ class EtcdVersionsTest {
                 .execute();
     }
 
-    /** Matches a known etcd bug that occurs after leader changes: docs/found/etcd-leases-end-early.md. */
+    /**
+     * Returns whether the only violation is a known etcd bug that occurs after leader changes; see
+     * docs/found/etcd-leases-end-early.md.
+     */
     private static boolean onlyLeasesEndedEarly(RunOutcome outcome) {
         List<CheckResult> violations = outcome.result().parts().stream()
                 .filter(part -> part.verdict() == Verdict.INVALID)

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(300)
 final class LimitFaultsTest {
-    /** The last two faults overlap on one node. */
+    /** The fault plan. Its last two faults overlap on one node. */
     private static final String PLAN = String.join(
             "\n",
             planned(1, "2000ms", "cpu-throttle", "one"),

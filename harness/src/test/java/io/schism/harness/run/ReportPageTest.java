@@ -155,7 +155,7 @@ class ReportPageTest {
                 .asInt();
     }
 
-    /** Returns ten seconds of writes, each followed by a read, with one stale read near the end. */
+    /** Returns the report of ten seconds of writes, each followed by a read, with one stale read near the end. */
     private Path staleRead() throws IOException {
         List<Operation> operations = new ArrayList<>();
         for (long i = 0; i < 200; i++) {
@@ -169,7 +169,9 @@ class ReportPageTest {
         return page("stale-read", "cas-register", operations);
     }
 
-    /** Returns a run in which the second transaction misses an append that committed before it started. */
+    /**
+     * Returns the report of a run in which the second transaction misses an append that committed before it started.
+     */
     private Path cycle() throws IOException {
         List<?> append = List.of(List.of("append", "x", 1L));
         List<?> read = List.of(Arrays.asList("r", "x", null));

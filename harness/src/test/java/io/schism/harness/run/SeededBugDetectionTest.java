@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * End-to-end seeded-bug tests: a real setting that breaks linearizability is detected, and the control run passes.
- * Detection is probabilistic and may take several runs, but the control must pass every time.
+ * End-to-end seeded-bug tests: a real setting that breaks linearizability is detected, and the control run without that
+ * setting passes. Detection is probabilistic and may take several runs, but the control run must pass every time.
  */
 @Timeout(900)
 class SeededBugDetectionTest {
@@ -26,7 +26,7 @@ class SeededBugDetectionTest {
     Path runs;
 
     /**
-     * Reads through the log, because Ratis's linearizable reads can be stale ({@code ./schism bugs
+     * Sends reads through the Raft log, because Ratis's linearizable reads can be stale ({@code ./schism bugs
      * ratis-linearizable-reads}).
      */
     @Test
@@ -78,8 +78,8 @@ class SeededBugDetectionTest {
     }
 
     /**
-     * Drops the leader's inbound traffic and then isolates it. Random faults cause too few stale reads on a slow
-     * machine.
+     * Returns a run that drops the leader's inbound traffic and then isolates the leader. Random faults cause too few
+     * stale reads on a slow machine.
      */
     private RunOptions ratis(String read) {
         return RunConfiguration.builder()

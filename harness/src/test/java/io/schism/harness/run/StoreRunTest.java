@@ -39,7 +39,7 @@ class StoreRunTest {
         assertThat((Long) replay.details().get("responses")).isPositive();
     }
 
-    /** No fault is needed, because the harness delays one node at a time. */
+    /** No fault is needed, because the harness delays the replication traffic of one node at a time. */
     @ParameterizedTest
     @CsvSource({"ratis, stale", "etcd, serializable"})
     void detectsStaleLocalReads(String system, String read) {

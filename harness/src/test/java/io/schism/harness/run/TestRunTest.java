@@ -44,7 +44,7 @@ class TestRunTest {
                         empty -> assertThat(empty).isEmptyDirectory());
     }
 
-    /** An interrupted call may throw any exception. */
+    /** A stop request interrupts the run, and an interrupted call may throw any exception. */
     @Test
     void reportsStopInsteadOfResultingException() {
         AtomicReference<TestRun> run = new AtomicReference<>();

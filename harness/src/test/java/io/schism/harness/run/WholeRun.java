@@ -17,8 +17,9 @@ final class WholeRun {
     private WholeRun() {}
 
     /**
-     * Executes a run, and retries if it tested too little. On a busy machine a run may end before every kind of
-     * operation has succeeded or before a node has recovered. Prints the node log tails of an unknown run.
+     * Executes a run, and retries if the verdict is unknown only because the run tested too little. On a busy machine a
+     * run may end before every kind of operation has succeeded or before a node has recovered. Prints the tails of the
+     * node logs if the verdict is unknown.
      */
     static RunOutcome of(RunOptions configuration) {
         RunOutcome outcome = once(configuration);

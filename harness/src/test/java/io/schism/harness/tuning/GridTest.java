@@ -30,7 +30,7 @@ class GridTest {
         assertThat(GRID.best(PAUSE)).contains(BEST);
     }
 
-    /** Tolerating 504 ms leaves too little margin for pauses of 500 ms. */
+    /** A setting that tolerates 340 ms leaves too little margin for pauses of 335 ms. */
     @Test
     void recommendsWithAMargin() {
         assertThat(GRID.best(Duration.ofMillis(335))).contains(BEST);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests reading a cluster's files and resuming an interrupted search. */
+/** Tests reading the files of a failover measurement, and resuming an interrupted tuning search. */
 class TrialLogTest {
     private static final Timeouts FIRST = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final Conditions CONDITIONS =

@@ -190,7 +190,7 @@ public final class CheckCommand extends Subcommand {
         return unread && worst != Verdict.INVALID ? ExitCode.USAGE : ExitCode.of(worst);
     }
 
-    /** A history and its checker, which is empty if it must be inferred from the operations. */
+    /** A history source and its checker. The checker is empty if it must be inferred from the operations. */
     private record Task(CheckSource source, Optional<Checker> checker) {}
 
     private List<String> commandLine() {

@@ -80,7 +80,8 @@ interface CheckSource {
     }
 
     /**
-     * Returns the checker to use without {@code --model} or {@code --workload}, or empty if the source names none.
+     * Returns the checker to use without {@code --model} or {@code --workload}, or empty if the source names no
+     * checker.
      *
      * @throws UsageException if the source's metadata is missing, or the checker does not accept the options
      */
@@ -95,7 +96,10 @@ interface CheckSource {
         return checker;
     }
 
-    /** Returns this source with values split into key and value, or empty if it cannot be read again. */
+    /**
+     * Returns this source with each value split into a key and a value, as in {@code jepsen.independent}; empty if the
+     * source cannot be read again.
+     */
     default Optional<CheckSource> withIndependentKeys() {
         return Optional.empty();
     }

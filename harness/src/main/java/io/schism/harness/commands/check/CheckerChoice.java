@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves {@code --model} and {@code --workload} to checkers. A workload always uses its own checkers, whatever the
- * source of the history. Each option falls back to the names of the other.
+ * source of the history. {@code --model} also accepts a workload name, and {@code --workload} a model name.
  */
 final class CheckerChoice {
     private CheckerChoice() {}
 
-    /** Returns every name that either option accepts. */
+    /** Returns every name that {@code --model} or {@code --workload} accepts. */
     static SortedSet<String> names() {
         SortedSet<String> names = CheckerCatalog.names();
         workloads().forEach(workload -> names.add(workload.name()));
@@ -37,7 +37,7 @@ final class CheckerChoice {
     }
 
     /**
-     * Returns the checker with this name, falling back to the workload's checkers.
+     * Returns the checker with this name, or else the checkers of the workload with this name.
      *
      * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
@@ -63,7 +63,10 @@ final class CheckerChoice {
                 "there is no workload, model or checker '" + name + "'" + Spelling.hint(name, names()));
     }
 
-    /** Returns the options of what {@link #workload} (if {@code workloadFirst}) or {@link #model} would choose. */
+    /**
+     * Returns the options supported by the checker that {@link #workload} (if {@code workloadFirst}) or {@link #model}
+     * would return for this name.
+     */
     static Set<CheckerOptions.Name> optionsOf(String name, boolean workloadFirst) {
         return find(name)
                 .filter(workload -> workloadFirst || !CheckerCatalog.names().contains(name))
@@ -123,7 +126,7 @@ final class CheckerChoice {
         }
     }
 
-    /** Runs a workload's checkers on a file and reports the reason of the one that determines the verdict. */
+    /** Runs a workload's checkers on a history, and reports the reason from the checker that determines the verdict. */
     private record WorkloadChecker(String name, List<Checker> checkers) implements Checker {
         @Override
         public CheckResult check(History history, Budget budget) {

@@ -152,7 +152,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
 
     @Override
     public Optional<Checker> defaultChecker(CheckerOptions options) {
-        CheckerChoice.workload(WORKLOAD, options); // refuses options that have no effect
+        CheckerChoice.workload(WORKLOAD, options); // throws if an option has no effect
         return Optional.of(EtcdReport.checker());
     }
 

@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one history: fills in what the user did not specify, runs the checker, and reports every assumption. If the
- * history does not fit an assumption, the verdict is unknown. Single use; not thread-safe.
+ * Checks one history: infers the model and options that the user did not specify, runs the checker, and reports every
+ * assumption. If the history does not fit an assumption, the verdict is unknown. Single use; not thread-safe.
  */
 final class HistoryChecking {
     /** The strongest model that needs no real-time order. */
@@ -109,7 +109,7 @@ final class HistoryChecking {
         return request.workload() != null ? result.checker() : requireNonNull(name);
     }
 
-    /** Guesses the model and returns whether there is one. */
+    /** Infers the model from the history, and returns whether that succeeded. */
     private boolean guess() {
         ModelGuess guess = ModelGuess.of(history).orElse(null);
         if (guess == null) {
@@ -158,7 +158,7 @@ final class HistoryChecking {
         return requireNonNull(worst);
     }
 
-    /** Returns the invalid result, or unknown if the violation may come from an assumption. */
+    /** Returns the invalid result, or unknown if the violation may be an artifact of an assumed model or option. */
     private CheckResult confirmed(CheckResult invalid, boolean guessed) {
         if (!recorded.realTime() && needsRealTime()) {
             return CheckResult.unknown(

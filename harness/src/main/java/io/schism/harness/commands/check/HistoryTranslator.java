@@ -68,14 +68,16 @@ final class HistoryTranslator {
     }
 
     /**
-     * Splits Kafka transactions into operations. The merged poll, or else the first send, keeps the original process;
-     * every other send gets a new one.
+     * Splits Kafka transactions into operations. All polls of a transaction are merged into one. That poll, or else the
+     * first send, keeps the transaction's process; every other send gets a new process.
      */
     private static final class KafkaTransactions {
         private final History history;
         private int free;
 
-        /** The first additional process of each transaction, by the index of its invocation. */
+        /**
+         * The first new process number that each transaction's sends use, by the index of the transaction's invocation.
+         */
         private final Map<Integer, Integer> extraProcesses = new HashMap<>();
 
         KafkaTransactions(History history) {

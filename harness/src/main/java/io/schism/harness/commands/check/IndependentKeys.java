@@ -50,7 +50,8 @@ record IndependentKeys(Checker checker) implements Checker {
 
     /** Returns the first operation whose value definitely contains a key. */
     static Optional<Operation> keyed(History history) {
-        // Prefer reads as evidence: the first element of a compare-and-set value may be a version.
+        // Rely on compare-and-set only if there are no reads: the first element of its value may be a version, not a
+        // key.
         boolean reads = history.operations().stream().anyMatch(operation -> READS.contains(operation.f()));
         return history.operations().stream()
                 .filter(operation -> holdsKey(operation, !reads))

@@ -49,7 +49,7 @@ final class InitialValueHint {
         }
     }
 
-    /** Returns the value that all keys had when read before any update was invoked, or empty if the keys disagree. */
+    /** Returns the value that every key had when it was read before its first update, or empty if the keys disagree. */
     private static Optional<Object> of(History history) {
         Map<@Nullable Object, @Nullable Object> firstReads = new HashMap<>();
         Set<@Nullable Object> changed = new HashSet<>();

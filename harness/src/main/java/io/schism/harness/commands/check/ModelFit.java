@@ -13,7 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Finds signs that a history was not meant for a model. Each result is one sentence that ends with a hint. */
+/** Finds signs that a history does not suit a model. Each result is one sentence that ends with a hint. */
 final class ModelFit {
     private static final List<String> ADD_AND_READ = List.of("add", "read");
     private static final List<String> QUEUE = List.of("enqueue", "dequeue");
@@ -96,7 +96,10 @@ final class ModelFit {
                                 .collect(Collectors.joining(",")));
     }
 
-    /** Describes a history in which no read returns the kind of value that is written, as if results were wrapped. */
+    /**
+     * Describes a history in which no read returns the type of value that is written, as when responses are wrapped in
+     * a map. Empty if the types match.
+     */
     static Optional<String> shapeMismatch(String checker, History history) {
         boolean set = checker.equals("set-full");
         if (!set && !REGISTERS.contains(checker)) {

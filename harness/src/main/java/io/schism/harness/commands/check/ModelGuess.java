@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason for the choice, as a lowercase clause
  */
 record ModelGuess(String name, String reason) {
-    /** Fallback models by operation names. The first entry whose names all occur in the history wins. */
+    /**
+     * Maps operation names to models, for histories whose values suggest no model. The first entry whose names all
+     * occur in the history wins.
+     */
     private static final List<Map.Entry<Set<String>, String>> MODELS_BY_OPERATIONS = List.of(
             Map.entry(Set.of("transfer"), "bank"),
             Map.entry(Set.of("enqueue"), "total-queue"),
@@ -35,7 +38,7 @@ record ModelGuess(String name, String reason) {
             Map.entry(Set.of("cas"), "cas-register"),
             Map.entry(Set.of("write"), "register"));
 
-    /** The maximum length of each known micro-operation. */
+    /** The maximum number of elements in a micro-operation, by its name. */
     private static final Map<String, Integer> STEPS =
             Map.of("append", 3, "r", 3, "w", 3, "read", 3, "write", 3, "send", 3, "poll", 2);
 
@@ -91,7 +94,9 @@ record ModelGuess(String name, String reason) {
                         : Optional.empty());
     }
 
-    /** Distinguishes a set from a counter: by what is read, or else by whether the same number is added twice. */
+    /**
+     * Distinguishes a set from a counter: by the values that reads return, or else by whether a number is added twice.
+     */
     private static ModelGuess ofAdditions(History history, Set<String> names, @Nullable Object read) {
         if (names.contains("remove") || names.contains("contains")) {
             return new ModelGuess("set", "the operations are " + String.join(", ", names));

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the history of a completed run again. The verdict cannot be valid if operations have since been lost, or if
- * the original violation is no longer found.
+ * Checks the history of a completed run again. The verdict cannot be valid if the history file has since lost
+ * operations, or if the original violation is no longer found.
  *
  * @param checker checks the history
  * @param original the run's original result
@@ -52,8 +52,8 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
     }
 
     /**
-     * Describes how much of the history is missing according to the run's statistics. Empty if it is complete or there
-     * are no statistics.
+     * Describes how much of the history is missing according to the run's statistics. Empty if the history is complete
+     * or there are no statistics.
      */
     private Optional<String> lost(History history) {
         Map<?, ?> statistics = original.parts().stream()
@@ -69,7 +69,10 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
                         String.format(Locale.ROOT, "history.jsonl is truncated: %,d of %,d lines remain", left, lines));
     }
 
-    /** Counts one line per invocation and one per completion. The totals cannot be used: they exclude bookkeeping. */
+    /**
+     * Returns the expected number of history lines: one per invocation and one per completion. Sums the counts per
+     * function, because the totals exclude bookkeeping operations such as watch polls.
+     */
     private static long lines(Map<?, ?> statistics) {
         long lines = 0;
         if (statistics.get("byF") instanceof Map<?, ?> byName) {

@@ -55,7 +55,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                 throw new UsageException(
                         path + " contains no history.jsonl; specify a run directory or a history file");
             }
-            // Schism records operations in the order of events.
+            // Schism records operations in real-time order, so the line order can be trusted.
             boolean ordered = options.order() == HistoryOptions.Order.AUTO && Files.exists(run.infoFile());
             HistoryOptions reading = ordered ? options.withOrder(HistoryOptions.Order.LINES) : options;
             return new RecordedRun(path, run, reading.withTolerateTornEnd(true));
@@ -100,8 +100,8 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
     }
 
     /**
-     * Returns the run's workload, preferring a system-specific one. An unknown system came from {@code --plugin} or
-     * JUnit.
+     * Returns the run's workload, preferring a system-specific one. A system that is not registered came from
+     * {@code --plugin} or a JUnit test, and used the workloads for user-defined systems.
      */
     private static Optional<SessionWorkload> workload(RunInfo info) {
         List<SessionWorkload> systemWorkloads = Systems.names().contains(info.system())
@@ -127,7 +127,10 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                 .orElseGet(CheckerOptions::ofDefaults);
     }
 
-    /** Returns unknown for a run without a verdict: it may lack the final reads that would expose its last faults. */
+    /**
+     * Returns an unknown result for a run that has no verdict. Such a run may lack the final reads that would expose
+     * the effects of its last faults.
+     */
     private List<CheckResult> incompleteRunResults() {
         return List.of(CheckResult.unknown(
                 "harness",

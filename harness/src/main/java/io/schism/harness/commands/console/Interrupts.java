@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Interrupts implements AutoCloseable {
     private static final String[] SIGNALS = {"INT", "TERM", "HUP"};
 
-    /** Never counts as a second signal: a closing terminal can send it twice, from the shell and from the kernel. */
+    /**
+     * SIGHUP never counts as a second signal: a closing terminal can send it twice, from the shell and from the kernel.
+     */
     private static final String HANGUP = "SIGHUP";
 
     private final Object[] previousHandlers = new Object[SIGNALS.length];

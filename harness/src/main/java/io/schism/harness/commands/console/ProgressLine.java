@@ -72,7 +72,7 @@ public final class ProgressLine implements AutoCloseable {
         String text = status.get();
         if (rewrites) {
             erase();
-            // A clipped line leaves its last character in the last column, hence the trailing space.
+            // The terminal shows a clipped line's last character in the last column, so end the line with a space.
             SafeWriter.printTrusted(out, NO_WRAP + SafeWriter.escape(text) + " " + WRAP);
             shown = true;
         } else {

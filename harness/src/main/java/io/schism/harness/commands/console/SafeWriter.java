@@ -7,18 +7,21 @@ import java.util.Locale;
 /**
  * The writer through which every command prints. It shows control characters as JSON escapes, so that text from a
  * history or a tested system cannot move the cursor, change colors or send commands to the terminal. JSON output keeps
- * its meaning. Line feeds and tabs pass. Thread-safe.
+ * its meaning. Line feeds and tabs are not escaped. Thread-safe.
  */
 public final class SafeWriter extends PrintWriter {
     private final PrintWriter target;
 
-    /** Wraps a writer; closing this one closes it. */
+    /** Wraps a writer. Closing this writer also closes the target. */
     public SafeWriter(PrintWriter target) {
         super(new Escaping(target), true);
         this.target = target;
     }
 
-    /** Prints Schism's own escape sequences. The text must contain nothing from elsewhere that is not sanitized. */
+    /**
+     * Prints text without escaping, for Schism's own escape sequences. Any external text in it must already be
+     * sanitized.
+     */
     public static void printTrusted(PrintWriter out, String text) {
         if (out instanceof SafeWriter safe) {
             printTrusted(safe.target, text);

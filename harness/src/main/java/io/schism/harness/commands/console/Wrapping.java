@@ -17,8 +17,8 @@ public final class Wrapping {
     private Wrapping() {}
 
     /**
-     * Wraps each line to the width in columns. Continuation lines align with the text after a leading label and two
-     * spaces, if any.
+     * Wraps each line to the width in columns. If a line starts with a label followed by two spaces, its continuation
+     * lines align with the text after the label.
      */
     public static String wrapped(String text, int width) {
         List<String> lines = new ArrayList<>();

@@ -107,7 +107,10 @@ final class ElectionSteps {
         return text.toString();
     }
 
-    /** Omits a fault's direct effects, which its own line describes, and writes, which are too numerous. */
+    /**
+     * Returns whether the trace shows the line. Hides the direct effects of a fault, which the fault's own line
+     * describes, and writes, which are too numerous.
+     */
     private static boolean isShown(Line line) {
         return line.step == null
                 || switch (line.step.kind()) {

@@ -91,7 +91,7 @@ record ScriptedFault(
                         + "' is not a duration; write it as " + Durations.EXAMPLES));
     }
 
-    /** Resolves the targets against the current roles. */
+    /** Resolves the targets, such as {@code leader}, to nodes in the current state of the simulation. */
     ResolvedFault resolve(Simulation simulation, int nodes) {
         List<Integer> first = target.equals("others") ? List.of() : nodes(target, simulation);
         List<Integer> second = others.equals("others") || others.isEmpty() ? List.of() : nodes(others, simulation);

@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns the logs of {@code --from-logs} into the pause to tolerate, and into text for the user. */
+/**
+ * Derives from the logs of {@code --from-logs} the longest pause that the cluster must tolerate, and summarizes the
+ * logs for the user.
+ */
 record LogSummary(ClusterLogs logs) {
     private static final int MAX_LISTED = 5;
     private static final String SHORT_PAUSES =
@@ -22,9 +25,9 @@ record LogSummary(ClusterLogs logs) {
                     + " late and syncs above 1 s, Apache Ratis JVM pauses above 300 ms (500 ms before version 3).";
 
     /**
-     * Reads the logs and prints what they contain.
+     * Reads the logs and prints the pauses and elections that they contain.
      *
-     * @throws UsageException if they cannot be read, or contain neither a pause nor an unexplained election
+     * @throws UsageException if the logs cannot be read, or contain neither a pause nor an unexplained election
      */
     static LogSummary read(Path path, PrintWriter out) {
         if (!Files.isReadable(path)) {
@@ -65,7 +68,9 @@ record LogSummary(ClusterLogs logs) {
         return summary;
     }
 
-    /** Returns the pause that a setting must tolerate: just above the longest logged one, or zero if there is none. */
+    /**
+     * Returns the pause that the timeouts must tolerate: just above the longest logged pause, or zero if there is none.
+     */
     Duration pause() {
         return logs.pauses().isEmpty() ? Duration.ZERO : roundedUp(logs.pauses().get(0));
     }
@@ -78,7 +83,10 @@ record LogSummary(ClusterLogs logs) {
                 .findFirst();
     }
 
-    /** Returns why these logs cannot justify any setting; empty if every election in them has a known cause. */
+    /**
+     * Returns why no timeouts can be approved on the basis of these logs; empty if every logged election has a known
+     * cause.
+     */
     Optional<String> objection() {
         List<Election> unexplained = logs.elections(Cause.UNEXPLAINED);
         if (unexplained.isEmpty()) {

@@ -24,14 +24,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code schism tune --check}: measures one setting and reports the verdict.
+ * {@code schism tune --check}: measures one setting (a heartbeat interval and an election timeout) and reports the
+ * verdict.
  *
  * @param machine a note about the test machine, or empty
  */
 record TuneCheck(Check check, Way way, Duration budget, long seed, Path directory, String machine) {
     private static final int MAX_FAILOVERS = 60;
 
-    /** The measurement and the forecast of one setting. */
+    /** The measured and the simulated results of one setting. */
     record Observation(String software, Measurement measured, Forecast simulated) {}
 
     /** Runs the check and returns the exit code. */
@@ -56,7 +57,7 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path director
         return report(check.evaluate(measured, forecast), new Observation(software, measured, forecast), out, json);
     }
 
-    /** Returns the system's name and version, or throws a usage error if it rejects the setting. */
+    /** Returns the system's name and version, or throws a usage error if the system rejects the timeouts. */
     static String software(Conditions conditions, Timeouts timeouts) {
         try {
             return conditions.software(timeouts);

@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
             "Exit codes: 0 valid setting, 1 invalid setting, 2 unknown. See docs/how-to/tune-timeouts.md."
         })
 public final class TuneCommand extends Subcommand {
-    /** The result file. A search writes it last, so it marks the search as finished. */
+    /** The name of the result file. A search writes this file last, so its presence marks the search as finished. */
     static final String RESULT = "tune.json";
 
     private static final DateTimeFormatter DIRECTORY_NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
@@ -355,7 +355,7 @@ public final class TuneCommand extends Subcommand {
                         Formats.count(processors, "processor"));
     }
 
-    /** Returns why a search is pointless; empty if some setting may tolerate the pause. */
+    /** Returns why no candidate timeouts can tolerate the pause, which makes a search pointless; empty if some may. */
     private Optional<String> intolerable(
             Conditions conditions, Duration pauseToTolerate, Way leaderFault, Optional<LogSummary> log) {
         return Grid.exceededPauseLimit(conditions, pauseToTolerate, leaderFault, seed)
@@ -384,7 +384,7 @@ public final class TuneCommand extends Subcommand {
     /**
      * The parsed value of {@code --check}.
      *
-     * @param session the session timeout; if present, it is checked instead of the other timeouts
+     * @param session the session timeout; if present, it is checked instead of the heartbeat and election timeout
      */
     record CheckArgument(Timeouts timeouts, Optional<Duration> session) {}
 

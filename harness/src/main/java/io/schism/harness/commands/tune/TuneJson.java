@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts measured and simulated settings to JSON. Times are in milliseconds. */
+/** Converts the measured and simulated results of timeout settings to JSON. Times are in milliseconds. */
 final class TuneJson {
     private TuneJson() {}
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The inputs of a search. They are stored in its directory, so that the same command can resume it. */
+/**
+ * The inputs of a {@code schism tune} search. They are stored in the search's directory, so that the same command can
+ * resume the search.
+ */
 record TunePlan(Conditions conditions, String software, Duration pause, Way way, Duration budget, long seed) {
     private static final String NAME = "plan.txt";
 

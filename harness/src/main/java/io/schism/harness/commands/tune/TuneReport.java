@@ -80,7 +80,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
     /**
      * Summarizes the effect of leader pauses; empty if none was tested.
      *
-     * @param simulated the forecast for the same setting
+     * @param simulated the simulated results for the same setting
      */
     static Optional<String> pauses(Measurement measured, Duration pause, Forecast simulated) {
         if (measured.pauses() == 0) {

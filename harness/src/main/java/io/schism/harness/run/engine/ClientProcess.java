@@ -29,7 +29,7 @@ final class ClientProcess {
                 return client;
             }
         }
-        // Outside the lock, so that leave() does not wait when opening hangs.
+        // Open outside the lock, so that close() does not block if opening hangs.
         Client opened = workload.open(stores, node);
         synchronized (this) {
             if (!closed) {

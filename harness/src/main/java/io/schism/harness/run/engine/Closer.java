@@ -6,7 +6,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Closes clients on its own threads, because closing one may hang. */
+/** Closes clients on dedicated threads, because closing a client may hang. */
 final class Closer {
     private static final int THREADS = 4;
 
@@ -29,7 +29,7 @@ final class Closer {
             try {
                 process.close();
             } catch (RuntimeException e) {
-                // Common on a broken connection, and it does not change what was recorded.
+                // Closing often fails on a broken connection, which does not affect the recorded history.
             } finally {
                 afterwards.run();
             }

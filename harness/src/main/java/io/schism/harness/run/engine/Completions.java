@@ -39,9 +39,9 @@ final class Completions {
     }
 
     /**
-     * Waits for a call, for {@link #wake}, or for this many nanoseconds. May return early.
+     * Waits for a completed call, for {@link #wake}, or for this many nanoseconds. May return early.
      *
-     * @param beforeSleep runs when spinning found nothing, just before the thread parks
+     * @param beforeSleep runs when spinning found no call, just before the thread parks
      */
     void await(long nanos, Runnable beforeSleep) {
         if (nanos <= 0) {

@@ -33,7 +33,8 @@ public final class Engine implements AutoCloseable {
     /** The interval between checks for timed-out calls, in nanoseconds. */
     private static final long CHECK_NANOS = 5_000_000;
     /**
-     * The phase ends if more abandoned calls than this are still blocked, before they exhaust the machine's threads.
+     * The maximum number of timed-out calls that may still be blocked. Beyond it the phase ends, before those calls
+     * exhaust the machine's threads.
      */
     private static final int ABANDONED_LIMIT = 4_000;
     /** The timeout for closing all clients. */
@@ -59,7 +60,7 @@ public final class Engine implements AutoCloseable {
     private int pendingCount;
     private long nextCheck;
     private boolean exhausted;
-    /** Whether a phase is running, so that a worker may advance it. */
+    /** Whether a phase is running, in which case a worker may call {@link #advance}. */
     private boolean phaseRunning;
     /** The time at which the thread in {@link #run} wakes up unless it is woken earlier. */
     private long wakeUpTime;
@@ -167,9 +168,9 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Advances the engine on a worker that has just finished a call, if the lock is free. The worker then usually takes
-     * the next call itself. Going through the thread in {@link #run} would cost two context switches per operation, on
-     * CPUs that the cluster needs.
+     * Calls {@link #advance} on a worker that has just finished a call, if the lock is free. The worker then usually
+     * takes the next call itself. Handing over to the thread in {@link #run} would cost two context switches per
+     * operation, on CPUs that the cluster needs.
      */
     private void advanceFromWorker() {
         while (!completions.isEmpty()) {
@@ -220,13 +221,16 @@ public final class Engine implements AutoCloseable {
         closer.finish(CLOSE_LIMIT);
     }
 
-    /** Waits for a completion, after waking a worker for every waiting call. */
+    /** Wakes a worker for every queued call, then waits for a completion. */
     private void await(long nanos) {
         workers.serve();
         completions.await(nanos, workers::serveAll);
     }
 
-    /** Records completions before any new invocation. Otherwise sequential calls would appear concurrent. */
+    /**
+     * Records the queued completions and returns whether there were any. This must precede any new invocation;
+     * otherwise sequential calls would appear concurrent.
+     */
     private boolean processCompletions() {
         PendingCall call = completions.poll();
         if (call == null) {
@@ -276,7 +280,7 @@ public final class Engine implements AutoCloseable {
         notifyGenerator(completion);
     }
 
-    /** Frees the threads whose backoff has expired. */
+    /** Marks the generator threads whose backoff has expired as free. */
     private void expireBackoffs() {
         for (Backoff rest = backoffs.peek(); rest != null && rest.until <= context.time(); rest = backoffs.peek()) {
             backoffs.remove();
@@ -284,7 +288,7 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** Invokes the operation; returns 0, or how long to wait if it is not due yet. */
+    /** Invokes the operation and returns 0, or returns the nanoseconds to wait if the operation is not due yet. */
     private long perform(Generator.Emit emit) {
         Operation planned = emit.operation();
         long wait = planned.time() - context.time();
@@ -319,7 +323,7 @@ public final class Engine implements AutoCloseable {
     /**
      * Abandons the calls that have timed out.
      *
-     * @param drainDeadline a deadline for all calls that applies if it precedes their own; 0 for none
+     * @param drainDeadline a common deadline that overrides any later deadline of a call; 0 for none
      */
     private void abandonOverdue(long drainDeadline) {
         long now = context.time();
@@ -392,6 +396,9 @@ public final class Engine implements AutoCloseable {
         counter.lazySet(counter.getPlain() + 1);
     }
 
-    /** A thread that is backing off. All backoffs have the same length, so they expire in FIFO order. */
+    /**
+     * A generator thread that pauses after its node refused a call. All backoffs have the same length, so they expire
+     * in FIFO order.
+     */
     private record Backoff(int thread, long until) {}
 }

@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param callLimit the timeout after which a call is recorded as {@code info}; must exceed the client's own timeout,
  *     whose error is more informative
  * @param drainLimit how long pending calls may take after {@link Engine#stop}
- * @param rest the backoff of a process after its node refused a call; a dead node refuses immediately, so without it
- *     those processes would use most of the rate and the CPU that the node needs to restart
+ * @param rest the backoff of a process after its node refused a call; a dead node refuses immediately, so without a
+ *     backoff its processes would use most of the request rate, and the CPU that the node needs to restart
  */
 public record EngineOptions(int concurrency, long seed, Duration callLimit, Duration drainLimit, Duration rest) {
     public EngineOptions {

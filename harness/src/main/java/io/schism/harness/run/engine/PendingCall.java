@@ -12,13 +12,13 @@ final class PendingCall {
     /** The deadline on the run's clock, after which the engine abandons the call. */
     final long limit;
 
-    /** Set by the worker before it returns the call. */
+    /** The result of the call. The worker sets it before handing the call back to the engine. */
     Outcome outcome = Outcome.info(ErrorKind.ABANDONED, "no outcome");
-    /** Whether the worker exited after this call. Set before the worker returns the call. */
+    /** Whether the worker exited after this call. The worker sets it before handing the call back to the engine. */
     boolean workerEnded;
-    /** The worker that makes the call, or null while it waits for one. */
+    /** The worker that makes the call, or null while the call is still queued. */
     volatile @Nullable Worker worker;
-    /** Guarded by the engine's lock. */
+    /** Whether the call timed out and was recorded as {@code info}. Guarded by the engine's lock. */
     boolean abandoned;
 
     PendingCall(Operation invocation, ClientProcess process, long limit) {

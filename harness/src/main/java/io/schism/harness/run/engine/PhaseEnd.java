@@ -3,7 +3,7 @@ package io.schism.harness.run.engine;
 import java.util.Optional;
 
 /**
- * The result of a phase.
+ * The result of one phase of a run, such as the workload or the final reads.
  *
  * @param reason why the phase ended
  * @param problem the error message if the phase was aborted

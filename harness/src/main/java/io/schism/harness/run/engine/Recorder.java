@@ -205,7 +205,8 @@ public final class Recorder implements AutoCloseable {
     }
 
     /**
-     * Ignores interrupts, because an operation that happened must be recorded; restores the interrupt flag afterwards.
+     * Waits until the backlog of unwritten operations has room. Ignores interrupts, because an operation that happened
+     * must be recorded; restores the interrupt flag afterwards.
      */
     private void awaitCapacity() {
         boolean interrupted = false;

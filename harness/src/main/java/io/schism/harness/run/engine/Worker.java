@@ -49,7 +49,7 @@ final class Worker implements Runnable {
         thread.interrupt();
     }
 
-    /** Ends the thread if it is still in this call; it may have returned and started another. */
+    /** Ends the thread if it is still in the given call; it may have returned and started another call. */
     synchronized void retireFrom(PendingCall call) {
         if (current == call) {
             retire();
@@ -72,8 +72,8 @@ final class Worker implements Runnable {
                 completions.wake();
                 return;
             }
-            // Register as polling before the engine sees the completion. Otherwise it would wake another worker for the
-            // call that this one is about to take.
+            // Register as polling for calls before the engine sees the completion. Otherwise the engine would wake
+            // another worker for the call that this worker is about to take.
             workers.startPolling();
             completions.add(call);
             workers.help();

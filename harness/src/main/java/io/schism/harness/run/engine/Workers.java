@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The worker pool. It has one thread per pending call, so calls never wait for each other. Waking a worker costs more
- * than a short call, so the engine wakes one only if too few are awake. The engine calls the first group of methods and
- * the workers call the second.
+ * than a short call, so the engine wakes one only if too few are awake. The engine calls the methods above the divider
+ * comment, and the workers call those below it.
  */
 final class Workers {
     private final Workload workload;
@@ -43,7 +43,7 @@ final class Workers {
         this.afterCall = afterCall;
     }
 
-    /** Queues a call. It may wait for a worker that is about to finish; {@link #serveAll} bounds that wait. */
+    /** Queues a call. The call may wait for a worker that is about to finish; {@link #serveAll} bounds that wait. */
     void dispatch(PendingCall call) {
         calls.add(call);
         if (queued.incrementAndGet() > polling.get() + 1) {
@@ -61,14 +61,17 @@ final class Workers {
         }
     }
 
-    /** Wakes a worker for every waiting call, because the operating system may have suspended those that are awake. */
+    /**
+     * Wakes a worker for every queued call, even if enough workers are awake, because the operating system may have
+     * descheduled those workers.
+     */
     void serveAll() {
         for (int missing = queued.get(); missing > 0; missing--) {
             wakeOne();
         }
     }
 
-    /** Removes the worker of an abandoned call from the pool size. */
+    /** Records that a call has timed out. Its worker no longer counts toward the pool size, so it can be replaced. */
     synchronized void abandon() {
         poolSize--;
         stuck++;
@@ -105,7 +108,7 @@ final class Workers {
             return;
         }
         if (poolSize == concurrency) {
-            // All workers are awake, and there are never more open calls than workers: one of them will take it.
+            // All workers are awake, and there are never more open calls than workers, so one will take the call.
             return;
         }
         poolSize++;
@@ -118,9 +121,9 @@ final class Workers {
         newWorker.start();
     }
 
-    // ---- For the workers
+    // ---- Methods that the workers call
 
-    /** Runs the callback after a worker has finished a call. */
+    /** Runs the {@code afterCall} callback, with which a worker that has finished a call advances the engine. */
     void help() {
         afterCall.run();
     }
@@ -135,7 +138,7 @@ final class Workers {
         return call;
     }
 
-    /** Registers the calling worker as polling. */
+    /** Registers the calling worker as awake and about to poll for a call. */
     void startPolling() {
         polling.incrementAndGet();
     }
@@ -153,8 +156,8 @@ final class Workers {
     boolean sleep(Worker worker) {
         polling.decrementAndGet();
         asleep.push(worker);
-        // The engine adds a call, then reads the count. This worker lowers the count, then looks for calls. So at least
-        // one of them sees the other.
+        // The engine adds a call, then reads the polling count. This worker lowers that count, then looks for calls. So
+        // either the engine wakes a worker, or this worker finds the call.
         if (calls.isEmpty() || !asleep.remove(worker)) {
             return true;
         }

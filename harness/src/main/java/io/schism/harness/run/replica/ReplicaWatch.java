@@ -76,7 +76,7 @@ public final class ReplicaWatch implements AutoCloseable {
 
     /**
      * Stops polling, waits for all nodes to reach the highest revision, and fetches their state hashes at that
-     * revision. Does not wait for a node that skipped a change, because it will never catch up. Call this after all
+     * revision. Does not wait if a node skipped a log entry, because that node will never catch up. Call this after all
      * faults are healed and writes have stopped.
      */
     public void conclude() {
@@ -142,7 +142,10 @@ public final class ReplicaWatch implements AutoCloseable {
                 > states.stream().map(AppliedState::appliedIndex).distinct().count();
     }
 
-    /** Fetches the state hashes at a revision. Returns true if every node returned one and they are comparable. */
+    /**
+     * Fetches the state hashes at a revision. Returns true if every node returned a hash and all hashes start at the
+     * same compaction revision, which makes them comparable.
+     */
     private boolean fetchComparableHashes(long revision, Map<Node, NodeStatus> statuses) {
         Map<Node, Long> bases = NodePoll.query(nodes, node -> {
             NodeStatus standing = statuses.get(node);
@@ -192,7 +195,10 @@ public final class ReplicaWatch implements AutoCloseable {
 
     /** Polls one node and records its responses. Not thread-safe. */
     static final class NodeWatch implements AutoCloseable {
-        /** The attempts while the applied index exceeds the commit index, since a status response is not atomic. */
+        /**
+         * The maximum number of status requests while the applied index exceeds the commit index, which can happen
+         * because a status response is not atomic.
+         */
         private static final int STATUS_ATTEMPTS = 3;
 
         private final Node node;
@@ -230,7 +236,10 @@ public final class ReplicaWatch implements AutoCloseable {
             }
         }
 
-        /** Records the state hash at a revision and returns its base revision, or empty if there is no hash. */
+        /**
+         * Records the state hash at a revision. Returns the compaction revision at which the hash starts, or empty if
+         * there is no hash.
+         */
         Optional<Long> copy(long revision, boolean quiescent) {
             long requestTime = nanos.getAsLong();
             try {

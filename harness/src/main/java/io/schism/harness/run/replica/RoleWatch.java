@@ -198,7 +198,7 @@ public final class RoleWatch implements AutoCloseable {
                     channel.close();
                 }
             } catch (IOException e) {
-                return; // nothing was written
+                return; // the log was only read, so nothing is lost
             }
         }
     }

@@ -72,7 +72,7 @@ class EngineTest {
             }
             return Outcome.ok(null);
         });
-        // When each thread makes five calls, so that each makes some after its first
+        // When each thread makes five calls, so that calls follow the one that timed out
         Generator five = Generators.limit(5, Generators.repeat(random -> WRITE));
         Run run = drive(workload, options(2), Generators.eachThread(five));
         // Then
@@ -277,7 +277,8 @@ class EngineTest {
                 3_000, Generators.mix(Generators.repeat(random -> READ), Generators.repeat(random -> WRITE)));
         // When
         Run run = drive(new ScriptedWorkload(script), options, generator);
-        // Then the history can be paired, so no process invoked twice; and no process continues after it ended
+        // Then every invocation has a completion, so no process had two open calls; and no process continues after an
+        // info
         Set<Integer> ended = new HashSet<>();
         long time = 0;
         for (int at = 0; at < run.history.size(); at++) {

@@ -186,7 +186,7 @@ class CorruptedReplicaTest {
         return text(file).contains(ORIGINAL_VALUE);
     }
 
-    /** Keeps the length of the file unchanged. */
+    /** Replaces the value in the file with another of the same length. */
     private static void corrupt(Path file) throws IOException {
         String text = text(file);
         assertThat(text).contains(ORIGINAL_VALUE);
