@@ -182,17 +182,13 @@ final class Counterexample {
     }
 
     private List<Phrase> wrongTotal() {
-        Object failing = evidence.details().get("failing");
+        // The evidence is two reads that disagree. The workload makes the first one before any transfer.
+        if (!(evidence.details().get("totals") instanceof List<?> totals)) {
+            return List.of();
+        }
         return calls.stream()
-                .filter(call -> call.completion() != null
-                        && Long.valueOf(call.completion().index()).equals(failing))
-                .findFirst()
-                .map(read -> List.of(Phrase.of(
-                        "saw.total",
-                        at(end(read)),
-                        client(read),
-                        Objects.requireNonNull(evidence.details().get("total")),
-                        Objects.requireNonNull(evidence.details().get("expected")))))
+                .max(Comparator.comparingLong(Counterexample::end))
+                .map(read -> List.of(Phrase.of("saw.total", at(end(read)), client(read), totals.get(1), totals.get(0))))
                 .orElse(List.of());
     }
 

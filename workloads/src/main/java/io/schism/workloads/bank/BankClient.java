@@ -28,13 +28,6 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
     static final int ACCOUNTS = 8;
     private static final long INITIAL_BALANCE = 20;
 
-    /** Returns the balance of each account before any transfer. */
-    static Map<String, Object> initialBalances() {
-        Map<String, Object> balances = new TreeMap<>();
-        IntStream.range(0, ACCOUNTS).forEach(account -> balances.put(String.valueOf(account), INITIAL_BALANCE));
-        return balances;
-    }
-
     @Override
     public Outcome invoke(Operation invocation) {
         return switch (invocation.f()) {

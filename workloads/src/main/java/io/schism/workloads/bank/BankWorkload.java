@@ -108,9 +108,6 @@ public final class BankWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        // The initial balances are known only for Schism's own runs; an imported history may start with any balances.
-        boolean known = options.ownRun() && options.initial() == null;
-        return List.of(
-                CheckerCatalog.named("bank", known ? options.withInitial(BankClient.initialBalances()) : options));
+        return List.of(CheckerCatalog.named("bank", options));
     }
 }
