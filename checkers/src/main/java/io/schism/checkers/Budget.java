@@ -53,7 +53,7 @@ public record Budget(Duration time, long bytes, int threads, int evidence) {
         return new Budget(time, bytes, newThreads, evidence);
     }
 
-    /** Returns a copy that keeps this many violations of each kind as evidence. */
+    /** Returns a copy that keeps the given number of violations of each anomaly as evidence. */
     public Budget withEvidence(int violations) {
         return new Budget(time, bytes, threads, violations);
     }

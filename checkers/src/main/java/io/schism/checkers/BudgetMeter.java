@@ -14,7 +14,9 @@ public final class BudgetMeter {
     private final long allowedBytes;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong steps;
-    /** Deliberately not atomic: a lost update only delays the next deadline check. */
+    /**
+     * The units of work since the last deadline check. Not atomic, because a lost update only delays the next check.
+     */
     private int work;
 
     private BudgetMeter(long deadline, String timeoutMessage, long allowedBytes, long allowedSteps) {
@@ -43,8 +45,8 @@ public final class BudgetMeter {
     }
 
     /**
-     * Returns a new meter with the same deadline that allows only this many calls to {@link #checkTime}. Unlike a time
-     * limit, a step limit is deterministic.
+     * Returns a new meter with the same deadline that allows at most {@code allowedSteps} calls to {@link #checkTime}.
+     * Unlike a time limit, a step limit is deterministic.
      */
     public BudgetMeter withSteps(long allowedSteps) {
         return new BudgetMeter(deadline, timeoutMessage, allowedBytes, allowedSteps);

@@ -116,8 +116,8 @@ public final class ViolationCollector {
 
     /**
      * Records the operation at the given history index if it invokes a function that the checker does not support,
-     * unless the call failed. Such a call may have had any effect, so a violation then makes the verdict unknown
-     * instead of invalid.
+     * unless the call failed. Such a call may have had any effect, so if the checker also finds a violation, the
+     * verdict is unknown instead of invalid.
      *
      * @param supportedFunctions the functions ({@code f}) that the checker supports
      */

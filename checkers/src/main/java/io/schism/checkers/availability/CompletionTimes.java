@@ -32,8 +32,9 @@ record CompletionTimes(
         Map<String, EventTimes> byNode,
         Map<String, EventTimes> byF) {
     /**
-     * The shortest time without a request in flight that counts as idle, in nanoseconds. Shorter pauses come from rate
-     * limiting; treating them as idle would make a system that rejects requests quickly appear always available.
+     * The shortest time without a request in flight that counts as idle, in nanoseconds. Shorter pauses come from the
+     * clients' rate limit. Idle time does not count as downtime, so treating those pauses as idle would hide an outage
+     * in which the system rejects requests quickly.
      */
     static final long MIN_IDLE_NANOS = 1_000_000_000;
 

@@ -15,7 +15,10 @@ import java.util.List;
 record Outage(FaultPeriod fault, long downtime, long recovery) {
     static final long NEVER = -1;
 
-    /** Measures the outage separately for reads and for writes, and returns the longer downtime and recovery. */
+    /**
+     * Measures the outage separately for reads and for writes, and returns the longer of the two downtimes and the
+     * longer of the two recovery times.
+     */
     static Outage of(FaultPeriod fault, List<Unavailability> kinds) {
         long downtime =
                 kinds.stream().mapToLong(kind -> kind.around(fault)).max().orElse(0);

@@ -75,7 +75,7 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
                         && !event.unexpected());
     }
 
-    /** Returns the longest unavailability within one of these intervals. */
+    /** Returns the length of the longest unavailability within any of the given intervals, in nanoseconds. */
     long longest(List<Interval> intervals) {
         return intervals.stream()
                 .mapToLong(interval -> responses.longestGapInside(interval, idle))
@@ -88,7 +88,10 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
         return responses.longestGapOverlapping(Interval.of(fault), run, idle);
     }
 
-    /** Returns the time from healing to the next response, or {@link Outage#NEVER}. */
+    /**
+     * Returns the time from healing the fault to the next response, or {@link Outage#NEVER} if the fault was not healed
+     * or no response followed.
+     */
     long recovery(FaultPeriod fault) {
         long next = responses.next(fault.to());
         if (!fault.healed() || fault.to() > run.to()) {

@@ -74,7 +74,8 @@ public final class Bank implements Checker {
                 reads.accept(List.of(history.get(history.pairOf(i)), operation));
             }
         }
-        // If the totals disagree, the first read may be the wrong one, so derive no final balances from it.
+        // Without configured initial balances, the first read is the baseline. If the totals of the reads disagree,
+        // that read may be the wrong one, so do not derive the final balances from it.
         if (reads.baseline != null && (initial.isPresent() || reads.lowest == reads.highest)) {
             new FinalBalances(history, reads.baseline).collectViolations(findings);
         }
@@ -153,7 +154,8 @@ public final class Bank implements Checker {
             if (outcome == Operation.Type.FAIL) {
                 return;
             }
-            // The baseline read may be stale, so it may lack even a transfer that completed before it.
+            // Only a transfer invoked after the baseline read completed is certain to change the baseline balances. The
+            // read may be stale, so it may or may not include any earlier transfer.
             boolean certain = outcome == Operation.Type.OK
                     && (baselineIndex == History.NONE || index > history.pairOf(baselineIndex));
             if (history.get(index).value() instanceof Map<?, ?> value && value.get("amount") instanceof Long amount) {

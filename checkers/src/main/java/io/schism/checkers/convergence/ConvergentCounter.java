@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConvergentCounter implements Checker {
     private static final String NAME = "convergent-counter";
-    /** The widest range of sums to enumerate. For a wider range, only the bounds are checked. */
+    /**
+     * The widest range of possible counter values in which the valid sums are enumerated. For a wider range, a final
+     * read is compared only with the lowest and highest valid sum.
+     */
     private static final long MAX_RANGE = 10_000_000;
 
     @Override

@@ -34,8 +34,8 @@ record FinalReads(Map<Integer, Integer> succeeded, Map<Integer, Integer> unsucce
     }
 
     /**
-     * Explains why the final state is unknown. Call only if no final read succeeded at all, or if all final reads of
-     * some process failed or timed out.
+     * Returns the reason for an unknown verdict: no final read succeeded at all, or all final reads of some process
+     * failed or timed out. Call only in one of these two cases.
      */
     String unknownReason(History history, String subject) {
         return succeeded.isEmpty()

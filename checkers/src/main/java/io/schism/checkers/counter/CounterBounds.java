@@ -165,8 +165,9 @@ public final class CounterBounds implements Checker {
 
         private long acknowledgedDecrements;
         /**
-         * The highest lower bound that an earlier read implies: the value it returned, with the decrements acknowledged
-         * before its invocation undone. {@code ceiling} is the corresponding upper bound.
+         * The highest lower bound on the counter that a completed read implies, before decrements are counted: the
+         * value that the read returned, plus the size of the decrements acknowledged before its invocation.
+         * {@code ceiling} is the corresponding upper bound, before increments are counted.
          */
         private @Nullable Bound floor;
 
@@ -176,7 +177,10 @@ public final class CounterBounds implements Checker {
             this.initial = initial;
         }
 
-        /** The bounds when a read was invoked. Adds that are invoked before the read completes widen these bounds. */
+        /**
+         * The counter's bounds and acknowledged sums at the invocation of a read. Adds that are invoked before the read
+         * completes widen these bounds.
+         */
         record ReadStart(Bound lower, Bound upper, long acknowledgedIncrements, long acknowledgedDecrements) {}
 
         void readInvoked(int process) {

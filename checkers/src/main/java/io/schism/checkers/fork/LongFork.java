@@ -123,7 +123,10 @@ public final class LongFork implements Checker {
         }
     }
 
-    /** A read observed the write of {@code key} but not the write of {@code missing}. */
+    /**
+     * The order of two writes as one read observed it: the read saw the write to {@code key}, but not the write to
+     * {@code missing}.
+     */
     private record ObservedOrder(String key, String missing) {}
 
     /** The values that a read-only transaction returned, by key; null for the initial value. */

@@ -17,7 +17,7 @@ final class Assumptions {
         notes.add(message);
     }
 
-    /** Records why no verdict can be trusted. The first reason is kept. */
+    /** Marks the history file as ambiguous, which makes the verdict unknown. Only the first reason is kept. */
     void markAmbiguous(String reason) {
         if (ambiguity == null) {
             ambiguity = reason;

@@ -6,14 +6,17 @@ import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Decompresses gzip data, but no more than the heap could hold and not at the ratio of a decompression bomb. Reading
- * beyond either limit throws a {@link MalformedHistoryException}. Not thread-safe.
+ * A gzip stream that guards against decompression bombs. Throws a {@link MalformedHistoryException} if the output
+ * exceeds the maximum heap size or the compression ratio is implausibly high. Not thread-safe.
  */
 public final class BoundedGzipStream extends GZIPInputStream {
-    /** Deflate reaches about 1,030:1, and only on data that repeats a few bytes. */
+    /**
+     * The highest accepted compression ratio. Deflate's maximum is about 1,030:1, which it reaches only on data that
+     * repeats a few bytes.
+     */
     private static final int MAX_RATIO = 500;
 
-    /** The number of decompressed bytes that are allowed at any ratio. */
+    /** The number of decompressed bytes up to which the compression ratio is not checked. */
     private static final long GRACE_BYTES = 4 << 20;
 
     private final String name;
@@ -21,7 +24,7 @@ public final class BoundedGzipStream extends GZIPInputStream {
     private long total;
 
     /**
-     * Reads the gzip header.
+     * Creates a stream and reads the gzip header.
      *
      * @param name the name of the input in error messages
      */

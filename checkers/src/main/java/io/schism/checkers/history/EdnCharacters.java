@@ -21,9 +21,9 @@ abstract class EdnCharacters {
     int limit;
 
     long line = 1;
-    /** The number of characters that precede the buffer. */
+    /** The offset of the buffer's first character in the input. */
     long bufferOffset;
-    /** The number of characters that precede the current line. */
+    /** The offset of the current line's first character in the input. */
     long lineStart;
 
     /** The location at which the current operation begins; 0 before the first operation. */

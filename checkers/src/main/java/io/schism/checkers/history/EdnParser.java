@@ -50,7 +50,10 @@ final class EdnParser extends EdnCharacters {
         super(name, reader, interner, buffer);
     }
 
-    /** Returns a parser for part of a line that shares this parser's interned strings and numbers. */
+    /**
+     * Returns a new parser for {@code text}, a fragment of the input that starts at the given line and column. The two
+     * parsers share their interned strings and numbers.
+     */
     EdnParser of(String text, long startLine, long startColumn) {
         EdnParser part =
                 new EdnParser(name, new StringReader(text), interner, new char[Math.max(16, text.length() + 1)]);
@@ -59,7 +62,10 @@ final class EdnParser extends EdnCharacters {
         return part;
     }
 
-    /** Returns and clears the problem found in the values read since the last call, or returns null. */
+    /**
+     * Returns and clears the description of a non-fatal parse error in the values read since the last call. Returns
+     * null if there was none.
+     */
     @Nullable String problem() {
         String pendingProblem = problem;
         problem = null;
@@ -107,7 +113,7 @@ final class EdnParser extends EdnCharacters {
         return next;
     }
 
-    /** Skips a value and ignores any problems in it. */
+    /** Skips a value and discards any non-fatal parse errors in it. */
     private void skip() throws IOException {
         String previousProblem = problem;
         value();

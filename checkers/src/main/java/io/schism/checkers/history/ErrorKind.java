@@ -67,7 +67,10 @@ public enum ErrorKind {
         return null;
     }
 
-    /** Returns whether the error comes from the connection or the node's state rather than from the data. */
+    /**
+     * Returns whether no node served the request: the error comes from the connection or the node's state, not from the
+     * stored data.
+     */
     public boolean unserved() {
         return switch (this) {
             case PRECONDITION_FAILED, CONFLICT, NOT_FOUND, COMPACTED, INVALID_REQUEST, SKIPPED, ABANDONED -> false;
@@ -82,7 +85,8 @@ public enum ErrorKind {
 
     /**
      * Infers the kind from the error text, for a history without {@code errorKind}: one from another tool, or from a
-     * run directory older than format version 1. The strings here are part of those formats and must not be reworded.
+     * run directory older than format version 1. The error texts that this method matches appear in such files and must
+     * not be reworded.
      */
     static ErrorKind infer(Operation.Type type, Object error) {
         String text = String.valueOf(error);

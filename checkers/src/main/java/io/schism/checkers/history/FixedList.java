@@ -44,8 +44,8 @@ final class FixedList extends AbstractList<@Nullable Object> implements RandomAc
     }
 
     /**
-     * Replaces elements with the equal instances of another list, to save memory. Call only before publishing this
-     * list.
+     * Replaces each element with the instance at the same index of the other list if the two are equal, to save memory.
+     * Call only before publishing this list.
      */
     void share(FixedList other) {
         if (other.elements.length != elements.length) {

@@ -67,7 +67,7 @@ enum Format {
         }
         String lower = name.toLowerCase(Locale.ROOT);
         boolean edn = lower.endsWith(".edn") || lower.endsWith(".edn.gz");
-        // A log line may begin with a bracket too: [main] INFO …
+        // A leading bracket suggests EDN or JSON, unless it starts a log line such as "[main] INFO …".
         if ((depth > 0 && !firstLine.matches("\\[\\w[^\\[\\]{}]*\\] +\\S.*")) || head.isBlank()) {
             return edn ? EDN : JSON;
         }

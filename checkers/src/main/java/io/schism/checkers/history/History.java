@@ -37,8 +37,9 @@ public final class History {
     }
 
     /**
-     * Returns a copy with different process numbers. The pairing is preserved, so a process may have several pending
-     * operations in the result, such as the parts of a larger operation.
+     * Returns a copy with renumbered processes. Each invocation stays paired with its completion, so if several
+     * processes get the same number, such as those that run the parts of a larger operation, that process may have
+     * several pending operations.
      */
     public History withProcesses(IntUnaryOperator renumbering) {
         Operation[] all = new Operation[operations.length];

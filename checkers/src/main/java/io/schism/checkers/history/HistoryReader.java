@@ -132,7 +132,7 @@ public final class HistoryReader {
                 operations.add(sharing.deduplicate(operation));
             }
             fields.timestamps().scale(operations);
-            // Rows are renamed while they are read, because the name decides how a row is interpreted.
+            // RowSource has already applied the renames, because it needs an operation's name to interpret its row.
             HistoryOptions remainingOptions = format == Format.ROWS ? options.withRenames(Map.of()) : options;
             return recorded(name, Runs.split(operations, format == Format.TEXT), processes, source, remainingOptions);
         } catch (ZipException | EOFException e) {
@@ -262,11 +262,15 @@ public final class HistoryReader {
          */
         @Nullable Operation next() throws IOException;
 
-        /** Describes the torn last line that was dropped, if any. Valid once {@link #next} has returned null. */
+        /**
+         * Describes the partially written last line that was dropped, if any. Valid once {@link #next} has returned
+         * null.
+         */
         Optional<String> dropped();
 
         /**
-         * Records what the format implies and what was assumed while reading. Call after {@link #next} returns null.
+         * Adds to {@code assumptions} what the file format implies, such as an initial value, and what this source
+         * assumed while reading. Call after {@link #next} returns null.
          */
         default void describe(Assumptions assumptions) {}
     }

@@ -117,7 +117,8 @@ final class JsonBlocks {
             start++;
         }
         if (start + 1 < block.length && (block.bytes[start] != '{' || block.bytes[start + 1] == 0)) {
-            // The parser would treat other bytes as an encoding marker, which is only valid at the start of a file.
+            // Jackson detects the encoding from a block's first bytes, so it could accept a byte order mark or UTF-16
+            // here, which is valid only at the start of a file.
             throw new MalformedHistoryException("expected an operation object");
         }
         OperationFields fields = new OperationFields(independentTuples, new Processes());

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads operations from JSON objects, either in sequence ({@code .jsonl}) or in one array (elle-cli). */
 final class JsonSource implements OperationSource {
     static final JsonFactory JSON = JsonFactory.builder()
-            // Field names include the history's keys, so interning them would fill the JVM's string table.
+            // JSON field names include the keys of map values in the history, so interning them would fill the JVM's
+            // string table.
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
-            // Python writes NaN and Infinity.
+            // Python's json module writes NaN and Infinity, although they are not valid JSON.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
 
@@ -93,7 +94,10 @@ final class JsonSource implements OperationSource {
         return token;
     }
 
-    /** Stops reading if the error is in an unterminated last line and the options tolerate that. Throws otherwise. */
+    /**
+     * Handles a parse error. Ends the input if the error is in an unterminated last line and the options tolerate such
+     * a line, and throws otherwise.
+     */
     private @Nullable Operation malformed(JsonLocation start, JsonProcessingException e) throws IOException {
         long lastLine = in.drain();
         boolean torn = !inArray && lastLine < in.length() && start.getByteOffset() >= lastLine;

@@ -135,8 +135,8 @@ public record Operation(
     }
 
     /**
-     * Returns whether this completion has an error that is neither a failed precondition nor a usual effect of faults,
-     * such as a timeout or a lost connection.
+     * Returns whether this completion has an unexpected error. Failed preconditions are expected, and so are the usual
+     * effects of faults, such as timeouts and lost connections.
      */
     public boolean unexpected() {
         ErrorKind kind = errorKind();

@@ -34,7 +34,7 @@ final class OperationFields {
     private @Nullable String node;
     private @Nullable ErrorKind errorKind;
     private boolean isFinalRead;
-    /** The first problem in a field that affects the verdict, or null. */
+    /** The first parse error in a field that affects the verdict, or null if there is none. */
     private @Nullable String firstProblem;
 
     OperationFields(boolean independentTuples, Processes processes) {
@@ -89,7 +89,10 @@ final class OperationFields {
         return operation(defaultIndex);
     }
 
-    /** Jepsen's histories may have arbitrary extra fields, such as clock-offsets, exception and debug. */
+    /**
+     * Returns whether the field is one that Schism reads. Jepsen's histories may have arbitrary extra fields, such as
+     * {@code clock-offsets}, {@code exception} and {@code debug}.
+     */
     private static boolean isKnownField(String field) {
         return switch (field) {
             case "index", "time", "process", "type", "f", "key", "value", "error", "errorKind", "node", "final?" ->
@@ -212,7 +215,7 @@ final class OperationFields {
             throw new MalformedHistoryException(
                     "the operation has no f; add \"f\" with the operation name, such as \"read\"");
         }
-        // Maelstrom flags final reads with a field; our checkers expect the flag as the read's value.
+        // Maelstrom marks a final read with the field "final?"; Schism's checkers expect the value "final" instead.
         boolean flaggedFinal = isFinalRead && value == null && type == Operation.Type.INVOKE && name.equals("read");
         return new Operation(
                 operationIndex, time, process, type, name, key, flaggedFinal ? FINAL : value, error, node, errorKind);

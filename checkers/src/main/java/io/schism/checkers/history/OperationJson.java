@@ -169,7 +169,10 @@ public final class OperationJson {
      * and is not thread-safe.
      */
     static final class Values {
-        /** The length up to which a decimal number always fits into a Double. */
+        /**
+         * The maximum length, in characters, of a decimal number that is converted to a Double without checking for
+         * lost precision.
+         */
         private static final int MAX_EXACT_LENGTH = 17;
 
         private final Interner interner;
@@ -184,7 +187,10 @@ public final class OperationJson {
             this.interner = interner;
         }
 
-        /** Returns and clears the problem found in the values read since the last call, or returns null. */
+        /**
+         * Returns and clears the description of a duplicate map key in the values read since the last call. Returns
+         * null if there was none.
+         */
         @Nullable String problem() {
             String pendingProblem = problem;
             problem = null;

@@ -31,8 +31,8 @@ final class PlumeSource implements OperationSource {
     private boolean writesInitial;
 
     /**
-     * Identifies a transaction. Aborted writes all have transaction -1, so their {@code line} number distinguishes
-     * them; it is 0 for other steps.
+     * Identifies a transaction. All aborted writes have the transaction number -1, so {@code line}, their line number
+     * in the file, distinguishes them. For other steps, {@code line} is 0.
      */
     private record Id(Object session, Object transaction, long line) {}
 

@@ -28,15 +28,18 @@ final class Processes {
     static final int MISSING = Integer.MIN_VALUE;
 
     private static final String NEMESIS = "nemesis";
-    /** Operations whose completion holds a result in place of the invocation's argument, if any. */
+    /**
+     * The names of operations whose completion value is a result, so that it cannot serve as the argument of a
+     * synthesized invocation.
+     */
     private static final Set<String> RETURNS_RESULT = Set.of("read", "inc", "add-and-get");
 
     /** The placeholder number of each process name, from -2 downward. */
     private final Map<String, Integer> names = new HashMap<>();
 
     /**
-     * Returns the number for a process name: its value if numeric, {@link Operation#NEMESIS}, or a negative
-     * placeholder.
+     * Returns the process number for a process name: the number itself if the name is numeric,
+     * {@link Operation#NEMESIS} if the name contains "nemesis", and a negative placeholder otherwise.
      */
     int named(Object rawName) {
         String name = rawName instanceof Double number && number == Math.rint(number)
@@ -180,7 +183,10 @@ final class Processes {
                     && matches(invocation.value(), completion.value());
         }
 
-        /** Returns whether the two values differ only in parts that were unknown at invocation. */
+        /**
+         * Returns whether an invocation's value and a completion's value are equal, treating null as a wildcard, also
+         * inside lists.
+         */
         private static boolean matches(@Nullable Object argument, @Nullable Object result) {
             if (argument == null || result == null || argument.equals(result)) {
                 return true;

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A history as it was read from a file.
  *
  * @param history the operations
- * @param dropped a phrase that describes the torn last line that was dropped; empty if there was none
+ * @param dropped a phrase that describes the partially written last line that was dropped; empty if there was none
  * @param notes the assumptions made while reading, one sentence each
- * @param ambiguity why the history may not be what the file means, with a hint; if present, the verdict is unknown
+ * @param ambiguity why the file may have been misinterpreted, and how to fix that; if present, the verdict is unknown
  * @param initial the initial value of every key according to the file's format, or null
  * @param realTime false if the format records no order between operations of different processes
  */

@@ -21,8 +21,8 @@ public record Restores(List<FaultPeriod> periods) {
     }
 
     /**
-     * Returns whether a restore overlaps the interval. A response in such an interval may predate or follow the
-     * restore.
+     * Returns whether a restore overlaps the given time interval. A request that ran during such an interval may have
+     * been served before or after the restore.
      */
     public boolean during(long from, long to) {
         return periods.stream()

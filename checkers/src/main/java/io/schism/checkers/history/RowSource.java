@@ -89,7 +89,7 @@ final class RowSource implements OperationSource {
                 parser.skipChildren();
             }
         } catch (JsonProcessingException truncated) {
-            // The head may end inside the first object; the fields up to there decide.
+            // The given start of the file may end inside the first object. Decide from the fields read so far.
         }
         return CALL.stream().anyMatch(names::contains)
                 && (names.contains("input") || RETURN.stream().anyMatch(names::contains));
@@ -186,8 +186,8 @@ final class RowSource implements OperationSource {
     }
 
     /**
-     * Marks the history as ambiguous if a row's values do not fit its assumed operation code, or if its input has
-     * unknown fields.
+     * Marks the history as ambiguous if a row's argument and result do not fit the operation that its numeric code was
+     * assumed to mean, or if its input has unknown fields.
      */
     private void checkInput(
             int number,
@@ -197,7 +197,7 @@ final class RowSource implements OperationSource {
             @Nullable Object result,
             Map<String, @Nullable Object> remainingFields) {
         if (code instanceof Long && !renames.containsKey(code.toString()) && CODES.containsKey(code.toString())) {
-            // Clients in MIT 6.5840 record the previous value as the output of an append, which is harmless.
+            // The result of an append is not checked, because clients in MIT 6.5840 record the previous value there.
             boolean valuesMatch =
                     f.equals("get") ? isZero(argument) : !isZero(argument) || (isZero(result) && f.equals("put"));
             if (!valuesMatch) {
@@ -250,7 +250,8 @@ final class RowSource implements OperationSource {
         if (f.equals("cas")) {
             return reportedFailure || Boolean.FALSE.equals(output) ? Operation.Type.FAIL : Operation.Type.OK;
         }
-        // Go serializes an unused compare-and-set flag as false, so the flag must not invalidate a value that was read.
+        // Go serializes an unused "ok" or "success" field as false, so a read that returned a value is ok despite that
+        // field.
         return reportedFailure && !(READS.contains(f) && !isZero(response.get("value")))
                 ? Operation.Type.INFO
                 : Operation.Type.OK;
@@ -262,7 +263,10 @@ final class RowSource implements OperationSource {
         }
     }
 
-    /** Go has no null string or integer: if reads return the zero value, it stands for a missing key. */
+    /**
+     * Represents a missing key by Go's zero value if any read returned that value, because Go has no null string or
+     * integer. Null reads then return the zero value, and deletes become puts of it.
+     */
     private void useZeroValue() {
         zero = events.stream()
                 .filter(event -> READS.contains(event.f()) && event.type() == Operation.Type.OK)
@@ -290,7 +294,10 @@ final class RowSource implements OperationSource {
         });
     }
 
-    /** Sorts the events. A client whose intervals touch or overlap continues under a new process number. */
+    /**
+     * Sorts the invocations and completions by time. An operation that is invoked while its client's previous operation
+     * is pending, or at the instant it completes, gets a new process number.
+     */
     private List<Operation> inTimeOrder() {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {

@@ -10,9 +10,9 @@ final class Runs {
     private Runs() {}
 
     /**
-     * Splits where the operation index restarts at 0, as in concatenated histories. The index also restarts in the
-     * concatenated per-client logs of a single run. Parts that share no process therefore stay together, unless
-     * {@code restartsAreRuns} is set.
+     * Splits the operations into runs wherever the operation index restarts at 0, as in concatenated histories. The
+     * index also restarts in the concatenated per-client logs of a single run, so parts that share no process are
+     * treated as one run, unless {@code restartsAreRuns} is set.
      */
     static List<List<Operation>> split(List<Operation> operations, boolean restartsAreRuns) {
         if (operations.isEmpty() || operations.get(operations.size() - 1).index() == operations.size() - 1) {

@@ -15,7 +15,10 @@ import java.util.Map;
  * of order: Jepsen can stamp an invocation seconds before logging it. Such histories keep their line order.
  */
 final class TimeOrder {
-    /** The minimum number of invocations with out-of-order timestamps before their share counts against line order. */
+    /**
+     * The minimum number of invocations with out-of-order timestamps for their frequency to count as evidence that the
+     * lines are not in event order.
+     */
     private static final int MIN_LATE_INVOCATIONS = 10;
 
     private TimeOrder() {}
@@ -133,7 +136,10 @@ final class TimeOrder {
     /** The order among events with equal timestamps. Such events are concurrent, so invocations come first. */
     private enum Tie {
         INVOCATION,
-        /** A completion and the next invocation of the same process. */
+        /**
+         * A completion and the next invocation of the same process, which have equal timestamps and must keep their
+         * order.
+         */
         HANDOVER,
         COMPLETION
     }
@@ -177,8 +183,8 @@ final class TimeOrder {
 
     /**
      * Keeps a completion before the next invocation of the same process when their timestamps are equal. If two
-     * processes do this at the same instant, any interleaving would invent a real-time order between them, so the
-     * second process continues under a new number.
+     * processes each have such a pair at the same instant, any interleaving would invent a real-time order between
+     * them, so the second process continues under a new process number.
      */
     private static void markHandovers(Operation[] events, long[] times, Integer[] order, Tie[] ties) {
         int nextProcess =

@@ -37,7 +37,7 @@ final class Timestamps {
 
     /** Remembers the fraction, if any, of the timestamp of the operation at this index. */
     void keepFraction(long index, @Nullable Object timestamp) {
-        // The parsers return a decimal number as text if it has more digits than a double.
+        // The JSON and EDN parsers return a decimal number as a string if a double cannot represent it exactly.
         Object number =
                 timestamp instanceof String text && text.matches("\\d+\\.\\d+") ? Double.valueOf(text) : timestamp;
         if (number instanceof Double time && time % 1 > 0) {

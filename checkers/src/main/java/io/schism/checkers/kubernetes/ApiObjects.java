@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiObjects implements Checker {
     private static final String NAME = "kubernetes";
-    /** Maps watch guarantees to the anomaly names that Kubernetes users know. */
+    /**
+     * Maps the name of each violated watch guarantee, as {@link Watch} reports it, to an anomaly name in Kubernetes
+     * terms.
+     */
     private static final Map<String, String> NAMES = Map.of(
             "bookmarkable", "early-bookmark",
             "reliable", "missed-event",
@@ -113,7 +116,7 @@ public final class ApiObjects implements Checker {
         return Character.toUpperCase(title.charAt(0)) + title.substring(1).replace('-', ' ') + ": ";
     }
 
-    /** Returns whether the same client received the missing event later. */
+    /** Returns whether the client whose watch missed an event received that event in a later operation. */
     private static boolean cameLater(History history, Evidence missing) {
         Operation watched = missing.operations().get(missing.operations().size() - 1);
         return missing.details().get("revisions") instanceof List<?> revisions
@@ -138,7 +141,7 @@ public final class ApiObjects implements Checker {
 
     /** Checks lists, writes and leases. Watches are checked by {@link Watch}. */
     private static final class Pass {
-        /** Stands for a revision that no client observed. */
+        /** The placeholder for an object's revision if no client observed that revision. */
         private static final long UNSEEN = Long.MAX_VALUE;
 
         private final History history;

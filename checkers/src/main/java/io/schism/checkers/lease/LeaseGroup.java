@@ -120,7 +120,7 @@ final class LeaseGroup {
         return count + " of the " + keys.size() + " keys" + (name == null ? "" : " of group " + name);
     }
 
-    /** Returns the numbers of the keys that a read did not find. */
+    /** Returns the 0-based indexes, within the lease group, of the keys that a read did not find. */
     static Set<Long> missing(Operation read) {
         if (read.value() instanceof Map<?, ?> map && map.get("missing") instanceof List<?>) {
             return numbers(read, "missing");

@@ -19,10 +19,16 @@ final class LeasedKey {
     /** The history index since which the key must exist, or {@link History#NONE}. */
     private int mustExistSince = History.NONE;
 
-    /** The expiry time that the grant guarantees. Every later leader knows of the grant. */
+    /**
+     * The time until which the grant guarantees that the lease is alive. Unlike a keep-alive, a grant is known to every
+     * later leader.
+     */
     private long grantedUntil = NEVER;
 
-    /** The expiry time that the last keep-alive guarantees; {@code renewedIn} is the term of that keep-alive. */
+    /**
+     * The time until which the last keep-alive guarantees that the lease is alive. {@code renewedIn} is the Raft term
+     * of that keep-alive.
+     */
     private long renewedUntil = NEVER;
 
     private long renewedIn;
@@ -167,8 +173,8 @@ final class LeasedKey {
     }
 
     /**
-     * Returns whether a read invoked at this index and time must not find the key, allowing for the slack. Call it when
-     * the read has completed.
+     * Returns whether the key must be absent for a read invoked at the given history index and time, because its lease
+     * ended more than {@code slack} earlier. Call this method only after the read has completed.
      */
     boolean mustBeAbsent(int invocationIndex, long time) {
         return latestExpiry != NEVER && lastGrant < invocationIndex && time > latestExpiry() + slack;

@@ -49,7 +49,10 @@ final class AppendLookahead {
         Arrays.sort(invokedReads); // Calls are numbered in invocation order.
     }
 
-    /** Returns a lookahead, or null unless the calls are reads, writes and at least one append. */
+    /**
+     * Returns a lookahead for the calls, or null if they include no append or anything other than reads, writes and
+     * appends.
+     */
     static @Nullable AppendLookahead of(Calls calls) {
         boolean appends = false;
         for (Action action : calls.actions()) {
@@ -73,7 +76,7 @@ final class AppendLookahead {
         return new AppendLookahead(calls, reads, writes);
     }
 
-    /** Advances to the completion at the given history index. */
+    /** Moves the lookahead window forward to the completion at the given history index. */
     void advance(int index) {
         while (nextRead < reads.length && calls.returned(reads[nextRead]) < index) {
             nextRead++;
@@ -112,7 +115,7 @@ final class AppendLookahead {
         return isPrefixOf(Optional.ofNullable(((RegisterAction.Write) write).value()), read);
     }
 
-    /** Returns the i-th upcoming read in invocation order, or -1 if there is none. */
+    /** Returns the i-th of the reads that have not been invoked yet, in invocation order, or -1 if there is none. */
     int laterRead(int i) {
         return nextInvoked + i < invokedReads.length ? invokedReads[nextInvoked + i] : -1;
     }

@@ -206,9 +206,10 @@ final class Calls {
     }
 
     /**
-     * Returns the history index by which a violation among the given calls has fully occurred: the last {@code ok} of
-     * those calls and, transitively, of all calls that wrote a value they observed (see {@link Action#needs}). Returns
-     * {@link #NEVER} if {@code indexes} is null or it is unknown what one of the calls observed.
+     * Returns the history index of the last {@code ok} completion among the given calls and their dependencies: the
+     * calls that wrote a value they observed (see {@link Action#needs}), transitively. A violation among the given
+     * calls is complete by that index. Returns {@link #NEVER} if {@code indexes} is null or it is unknown what one of
+     * the calls observed.
      *
      * @param indexes the history indexes of the calls' invocations
      */

@@ -25,10 +25,13 @@ final class ConfigurationLayout {
     private static final int OVERWRITES = 1;
     private static final int CHANGES = 2;
 
-    /** The bit slot of each {@code ok} call, among the calls with the same kind of effect. */
+    /** For each {@code ok} call, the position of its bit within the section for its kind of effect. */
     final int[] slot;
 
-    /** The offset, in words, of the CHANGES bits. The next four fields are the offsets of the other sections. */
+    /**
+     * The offset, in words, of the bits for {@link Effect#CHANGES} calls. The next four fields are the offsets of the
+     * other sections of a configuration.
+     */
     final int changes;
 
     final int reads;

@@ -4,8 +4,9 @@ import io.schism.checkers.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * An insertion-ordered set of configurations in which none covers another ({@link ConfigurationLayout#covers}), packed
- * into one array of longs. Not thread-safe.
+ * An insertion-ordered set of configurations of the linearizability {@link Search}, packed into one array of longs. A
+ * configuration is dropped if another covers it, that is, allows all of its continuations
+ * ({@link ConfigurationLayout#covers}). Not thread-safe.
  */
 final class Configurations {
     private static final int NONE = -1;
@@ -42,7 +43,7 @@ final class Configurations {
         return size;
     }
 
-    /** Returns the number of configurations that are not covered. */
+    /** Returns the number of configurations that no other configuration in this set covers. */
     int alive() {
         return alive;
     }
@@ -52,7 +53,8 @@ final class Configurations {
     }
 
     /**
-     * Returns the {@code unobserved} flag that was passed to {@link #add}; see "Unobserved steps" in {@link Search}.
+     * Returns whether the entry was reached by an overwrite or an indeterminate call whose effect no read has observed;
+     * see "Unobserved steps" in {@link Search}.
      */
     boolean isUnobserved(int entry) {
         return (flags[entry] & UNOBSERVED) != 0;

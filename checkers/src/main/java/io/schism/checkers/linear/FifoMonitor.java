@@ -109,7 +109,8 @@ final class FifoMonitor {
 
     /** Returns the calls of elements that were dequeued out of order, or null if there are none. */
     private int @Nullable [] findReordering() {
-        // Visit each b in enqueue order. Among the elements definitely enqueued before b, track the one dequeued last.
+        // Visit each element b in enqueue order. Among the elements definitely enqueued before b, track the one
+        // dequeued last.
         int[] byReturn = elements.sorted(elements::enqueueReturned);
         int[] byInvocation = elements.sorted(elements::enqueueInvoked);
         int latest = QueueElements.NONE;
@@ -135,7 +136,8 @@ final class FifoMonitor {
      * cannot account for. Returns the calls involved, or null if there are no such elements.
      */
     private int @Nullable [] findSkippedElements(int[] byInvocation) {
-        // Scan backwards. The deadline of a is the earliest dequeue of any element enqueued after a.
+        // Scan the elements in reverse enqueue order. An indeterminate dequeue that removed element a must be invoked
+        // before a's deadline: the earliest completion of a dequeue of any element enqueued after a.
         int[] byReturn = elements.sorted(elements::enqueueReturned);
         long[] deadlines = new long[elements.count()];
         int[] cause = new int[elements.count()];

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds the end of the shortest prefix of a key's calls that is not linearizable. Immutable. */
 record FirstFailure(History history, Model model, Object initial, NullRead nullRead) {
     /**
-     * Returns the history index of the first completion at which the calls stop being linearizable, or {@code before}
-     * if that is earlier.
+     * Returns the history index of the first completion at which the calls stop being linearizable, or the upper bound
+     * {@code before} if they are linearizable up to that index.
      */
     int firstFailing(Calls calls, SearchResult result, int before, BudgetMeter meter) {
         int[] returns = IntStream.range(0, calls.size())

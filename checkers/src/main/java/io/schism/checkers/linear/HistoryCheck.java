@@ -220,7 +220,7 @@ final class HistoryCheck {
             confirmed = ReferenceSearch.run(counterexample.calls(), initial, share.withSteps(STEPS_TO_CONFIRM))
                     .isInvalid();
             if (!confirmed) {
-                // One of the two searches has a bug, so neither verdict can be trusted.
+                // The optimized and reference searches disagree, so one has a bug and neither verdict can be trusted.
                 return CheckResult.of(
                         checker,
                         Verdict.UNKNOWN,

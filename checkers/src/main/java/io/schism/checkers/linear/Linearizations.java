@@ -52,8 +52,8 @@ final class Linearizations {
     }
 
     /**
-     * A model state, paired with the state that the examined call observed. {@code observed} is null until that call
-     * takes effect.
+     * A model state, paired with the state that the {@code target} call of {@link Linearizations#observed} saw.
+     * {@code observed} is null until that call takes effect.
      */
     private record TrackedState(Object state, @Nullable Object observed) {}
 
@@ -68,7 +68,7 @@ final class Linearizations {
         }
     }
 
-    /** Returns the nodes that are reachable when the {@code failing} call returns. */
+    /** Returns the search nodes that are reachable at the completion of the {@code failing} call. */
     static List<Node> until(Calls calls, int failing, Object initial, BudgetMeter meter) {
         List<Node> nodes = List.of(new Node(new ReferenceSearch.Configuration(initial, new BitSet()), null, -1));
         BitSet pending = new BitSet();

@@ -158,7 +158,8 @@ final class QueueElements {
                 }
                 to = Math.max(to, dequeueInvoked(element));
             }
-            // Elements enqueued during the call can extend an interval that began before it.
+            // Elements enqueued while the empty dequeue is pending can extend the interval in which the queue is
+            // non-empty.
             int reach = to;
             int cursor = next;
             while (from != Integer.MIN_VALUE
@@ -177,7 +178,10 @@ final class QueueElements {
         return null;
     }
 
-    /** Greedily selects elements whose presence covers the interval. The input is sorted by enqueue completion. */
+    /**
+     * Greedily selects elements such that at least one is in the queue at every point between the history indexes
+     * {@code from} and {@code to}. The input is sorted by enqueue completion.
+     */
     private int[] chain(int[] sorted, int from, int to) {
         int[] chain = new int[sorted.length];
         int length = 0;

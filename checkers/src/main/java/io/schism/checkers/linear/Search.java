@@ -111,8 +111,8 @@ final class Search {
     }
 
     /**
-     * Finds the end of the shortest invalid prefix by bisection. With lookahead, the search fails before it reaches the
-     * offending read.
+     * Finds the end of the shortest invalid prefix by bisection. This is necessary with {@link AppendLookahead}, which
+     * makes the search fail before it reaches the offending read.
      */
     private static SearchResult firstFailing(
             Calls calls, Object initial, BudgetMeter meter, SearchResult early, int horizon) {
@@ -125,8 +125,8 @@ final class Search {
         int high = returns.length - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            // Lookahead applies only to reads, writes and appends. Writes and appends do not depend on their responses,
-            // and upTo drops pending reads.
+            // Pending calls can keep their recorded actions here: lookahead is used only with reads, writes and
+            // appends, writes and appends do not depend on their responses, and upTo drops pending reads.
             Calls prefix = calls.upTo(returns[middle], invocation -> calls.actionOf(calls.invokedAt(invocation)));
             if (new Search(UnobservedCalls.drop(prefix), initial, meter).run().isInvalid()) {
                 high = middle;
@@ -190,7 +190,7 @@ final class Search {
         return count < list.length ? list : Arrays.copyOf(list, count * 2);
     }
 
-    /** Applies the newly invoked calls in every configuration whose state they leave unchanged. */
+    /** Applies each newly invoked call eagerly, in every configuration whose model state the call leaves unchanged. */
     private void applyNewCalls() {
         if (newCallCount == 0) {
             return;
@@ -380,8 +380,8 @@ final class Search {
     }
 
     /**
-     * Returns whether some pending overwrite other than {@code call} has neither its "used" nor its "free" bit set in
-     * {@code base}.
+     * Returns whether, in the configuration {@code base}, some pending overwrite other than {@code call} is neither
+     * applied ("used") nor marked as possibly applied without being observed ("free").
      */
     private boolean hasOverwriteToFree(int call) {
         int span = pendingOverwrites.length;
@@ -398,8 +398,8 @@ final class Search {
     }
 
     /**
-     * Moves {@code scratch} to the given state and applies the pending reads that are legal in it. Returns whether any
-     * read was applied.
+     * Sets the model state of the working configuration {@code scratch}, and applies the pending reads that are legal
+     * in that state. Returns whether any read was applied.
      */
     private boolean enter(int state, boolean overwritten) {
         scratch[0] = state;
@@ -449,8 +449,8 @@ final class Search {
     }
 
     /**
-     * Returns whether the call can be applied eagerly in this state. A CHANGES call never can, even if it is a no-op
-     * here, because its effect may be needed in a later state.
+     * Returns whether the call can be applied eagerly in this state. A call with {@link Effect#CHANGES} never can, even
+     * if it is a no-op here, because its effect may be needed in a later state.
      */
     private boolean isEager(int state, int call) {
         int action = calls.action(call);
@@ -470,8 +470,8 @@ final class Search {
     }
 
     /**
-     * Returns whether an upcoming read is impossible from {@code scratch}. As a side effect, replaces a value that no
-     * read can observe with {@link AppendLookahead#UNOBSERVED}.
+     * Returns whether an upcoming read can no longer be satisfied from the working configuration {@code scratch}. As a
+     * side effect, replaces a value that no read can observe with {@link AppendLookahead#UNOBSERVED}.
      */
     private boolean isDeadEnd(AppendLookahead ahead) {
         Object state = transitions.state((int) scratch[0]);
@@ -518,7 +518,10 @@ final class Search {
                 && (scratch[wordOf(call, false)] & (1L << layout.slot[call])) == 0;
     }
 
-    /** Returns whether a pending write must replace the value before any read can observe it. */
+    /**
+     * Returns whether a pending write must overwrite the register value {@code state} before any read can observe that
+     * value.
+     */
     private boolean isUnobservable(AppendLookahead ahead, Object state) {
         int deadline = Calls.NEVER;
         for (int i = 0; i < pendingCount; i++) {
@@ -546,8 +549,8 @@ final class Search {
     }
 
     /**
-     * Adds {@code scratch} to the configurations for the next event if the returning call has been applied in it, and
-     * otherwise queues it for expansion.
+     * Adds the working configuration {@code scratch} to the configurations for the next event if the returning call has
+     * been applied in it. Otherwise queues the configuration so that more pending calls are applied to it.
      */
     private void enqueueSuccessor(int doneWord, long bit, boolean unobserved) {
         if (lookahead != null && isDeadEnd(lookahead)) {

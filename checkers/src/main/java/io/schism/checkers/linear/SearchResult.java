@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verdict valid or invalid; a search that cannot decide throws instead
  * @param failing the history index of the completion at which the search failed, or -1 if unknown
- * @param core the invocation indexes of a few calls that are already invalid together with the calls whose values they
+ * @param core the invocation indexes of a few calls that form a violation together with the writers of the values they
  *     observed; null if unknown
  * @param states up to {@link #MAX_STATES} states that were possible just before the failing completion, if known
  * @param configurations the number of configurations explored

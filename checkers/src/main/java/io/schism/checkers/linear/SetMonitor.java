@@ -71,8 +71,8 @@ final class SetMonitor {
             SearchResult result = Search.run(all.restricted(entry.getValue()).compacted(), start, meter);
             explored += result.configurations();
             if (result.isInvalid()) {
-                // Report the failing call rather than the index of the first failure, because the calls on another
-                // element may have failed earlier.
+                // Report the failing call without claiming that it is the first failure of the history: the calls on
+                // another element may have failed earlier.
                 return SearchResult.invalidBecauseOf(all, all.returnedAt(result.failing()));
             }
         }
@@ -114,7 +114,10 @@ final class SetMonitor {
         return ((SetAction.ReadAll) calls.actionOf(call)).elements();
     }
 
-    /** Assigns levels to the adds and returns the calls involved in a violation, or null if there is none. */
+    /**
+     * Assigns each add its level, which is its position relative to the whole-set reads (see the class comment).
+     * Returns the calls involved in a violation, or null if there is none.
+     */
     private int @Nullable [] assignLevels(Map<Object, Integer> elementLevels, int top, Integer[] reads) {
         Map<Object, Integer> firstAdds = new HashMap<>();
         BitSet repeatedAdds = new BitSet();

@@ -32,7 +32,10 @@ final class Shrinker {
     private static final long STEPS_PER_ATTEMPT = 2_000;
     private static final long STEPS_FOR_STATES = 50_000;
 
-    /** The maximum number of calls examined across all attempts, which takes about one second. */
+    /**
+     * The maximum total number of calls to examine across all shrinking attempts. Reaching this limit takes about one
+     * second.
+     */
     private static final long MAX_WORK = 3_000_000;
 
     private final Calls all;
@@ -104,7 +107,8 @@ final class Shrinker {
             return counterexample(minimize(whole, required, states), states);
         }
         if (reason.message() == null && whole.cardinality() <= MAX_CALLS_WITHOUT_STATES) {
-            // Without a reason or a list of states, the reader needs every call that changes the state.
+            // The message has neither a simple reason nor a list of possible states, so keep every call that changes
+            // the state to make the counterexample understandable.
             whole.stream()
                     .filter(call -> all.actionOf(call).effect() != Effect.READS)
                     .forEach(required::set);
@@ -172,7 +176,10 @@ final class Shrinker {
         }
     }
 
-    /** Returns the last call that wrote a value that {@code call} observed and is neither kept nor dropped, or -1. */
+    /**
+     * Returns the last writer of a value that {@code call} observed, among the calls that are neither kept nor dropped,
+     * or -1 if there is none.
+     */
     private int lastOffer(int call, BitSet kept, BitSet dropped) {
         List<Object> needs = all.actionOf(call).needs();
         for (int other = all.size() - 1; needs != null && other >= 0; other--) {
@@ -223,7 +230,10 @@ final class Shrinker {
         return !Search.run(probed, initial, meter.withSteps(STEPS_FOR_STATES)).isInvalid();
     }
 
-    /** A read that is legal in the given states if {@code among} is true, and in all other states otherwise. */
+    /**
+     * A synthetic read that tests which states a call could observe. It is legal only in the given states if
+     * {@code among} is true, and only in the other states if it is false.
+     */
     private record Probe(Set<Object> states, boolean among) implements Action {
         @Override
         public List<Object> after(Object state) {

@@ -231,12 +231,16 @@ final class UniqueRegister {
         }
     }
 
-    /** Returns a cycle of compare-and-sets. One must exist, because some writer belongs to no block. */
+    /**
+     * Returns the calls in a cycle of compare-and-sets. Call only if the writer of some value belongs to no block (see
+     * the class comment), which implies such a cycle.
+     */
     private int[] cycle() {
         int[] mark = new int[writer.length];
         for (int value = 0; value < writer.length; value++) {
             int current = value;
-            // Follow the replaced values backwards until a plain write or a cycle is reached.
+            // Follow the chain of compare-and-sets backwards, from each value to the one it replaced, until a plain
+            // write or a cycle is reached.
             while (current != initial && mark[current] == 0 && writer[current] != NONE) {
                 mark[current] = value + 1;
                 int before = read[calls.action(writer[current])];

@@ -232,8 +232,8 @@ record ViolationReason(
         }
 
         /**
-         * Returns the first call to complete that observed the value {@code token}, or -1 if no such call completed
-         * before {@code offer}, the call that wrote the value.
+         * Returns the earliest completed call that observed the value {@code token}, or -1 if no such call completed
+         * before the value's writer, {@code offer}, did.
          */
         private int firstObserver(Object token, int offer) {
             int first = -1;
@@ -355,8 +355,8 @@ record ViolationReason(
     static final class CallFormatter {
         private static final int MAX_LIST_LENGTH = 12;
         /**
-         * Times below this limit are omitted from messages: they would print as 0.000 s, or mean that the history has
-         * no timestamps.
+         * The earliest operation time that messages include, in nanoseconds. An earlier time would print as 0.000 s, or
+         * means that the history has no timestamps.
          */
         private static final long MIN_TIME_NANOS = 1_000_000;
 
@@ -402,7 +402,7 @@ record ViolationReason(
             return description == null ? text(value) : description;
         }
 
-        /** Formats a call's argument. A compare-and-set reads {@code 2 to 0}, as it does in timelines. */
+        /** Formats a call's argument. A compare-and-set is formatted as {@code 2 to 0}, as in the timeline drawings. */
         private String argument(Operation request) {
             Object argument = request.value();
             boolean plainCas = request.f().equals("cas") && model.describe(argument) == null;

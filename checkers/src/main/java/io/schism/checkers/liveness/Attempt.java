@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param end the time of the completion, or else of the end of the history, in nanoseconds
  */
 record Attempt(Operation invocation, @Nullable Operation completion, long end) {
-    /** Operations that observe data, besides those of {@link OperationKind#READ}. */
+    /** The names of operations that return data although {@link OperationKind} does not classify them as reads. */
     private static final Set<String> OTHER_READS = Set.of("contains", "dequeue", "drain");
 
     private static final Set<String> BLIND_WRITES =
@@ -152,8 +152,8 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
     }
 
     /**
-     * Returns whether this is a plain read, write or transaction. Unlike a compare-and-set, such an operation should
-     * not keep failing because of the stored data.
+     * Returns whether this is a read, an unconditional write or a transaction. Unlike a compare-and-set, such an
+     * operation has no precondition that could make it fail repeatedly.
      */
     boolean basic() {
         String f = invocation.f();
@@ -165,7 +165,10 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         return ok() || (completion != null && !completion.unserved() && !endedWith(REJECTED));
     }
 
-    /** Returns whether the outcome shows that this kind of operation works. */
+    /**
+     * Returns whether this attempt counts as progress: it succeeded, found that the requested data does not exist, or
+     * is a conditional operation whose precondition failed.
+     */
     boolean progressed() {
         return ok() || (served() && (!basic() || endedWith(ABSENT)));
     }
@@ -180,7 +183,10 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         return kind != null && kinds.contains(kind);
     }
 
-    /** Returns whether this is a transaction with a micro-operation that reads, or with one that writes. */
+    /**
+     * Returns whether this is a transaction with a read micro-operation if {@code read} is true, or with a write
+     * micro-operation if it is false.
+     */
     private boolean hasStep(boolean read) {
         if (!invocation.f().equals("txn") || !(invocation.value() instanceof List<?> steps)) {
             return false;

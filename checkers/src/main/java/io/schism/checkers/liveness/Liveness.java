@@ -45,16 +45,17 @@ public final class Liveness implements Checker {
     }
 
     /**
-     * Returns the checker that every run uses. It reports a stall as {@code unknown}, never as a violation, because an
-     * overloaded test machine can cause stalls too.
+     * Returns the liveness checker that every run uses. It reports a stall (a period without progress) as
+     * {@code unknown}, never as a violation, because an overloaded test machine can cause stalls too.
      */
     public static Liveness ofRun() {
         return new Liveness(false);
     }
 
     /**
-     * Returns a checker that also reports every stall of more than 10 s as a violation, not counting faults and the
-     * 15 s after each. The anomaly is {@code no-success}.
+     * Returns a checker that treats liveness as a guarantee. In addition to the checks of {@link #ofRun}, it reports
+     * every period of more than 10 s without progress as a {@code no-success} violation, not counting faults and the 15
+     * s after each.
      */
     public static Liveness asGuarantee() {
         return new Liveness(true);
@@ -117,8 +118,8 @@ public final class Liveness implements Checker {
     }
 
     /**
-     * Returns the message that lists the kinds of operations that never succeeded, if the liveness part of a run's
-     * result is valid and has such kinds.
+     * Returns the message that lists the kinds of operations that never succeeded in a run. Returns empty if there are
+     * no such kinds, or if the run's liveness check is not valid.
      */
     public static Optional<String> coverageGap(CheckResult run) {
         return run.parts().stream()

@@ -22,10 +22,16 @@ import org.jspecify.annotations.Nullable;
 final class Progress {
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
-    /** Nodes that restart on a loaded machine can take this long to serve their first request. */
+    /**
+     * The maximum time to wait for the first success after a fault is healed. Nodes that restart on a loaded machine
+     * can take this long to serve their first request.
+     */
     private static final Duration RESTART = Duration.ofSeconds(15);
 
-    /** Shorter stalls are ordinary latency. */
+    /**
+     * The shortest stall that counts toward the total time without progress, in nanoseconds. Shorter stalls are
+     * ordinary latency.
+     */
     private static final long MIN_STALL = Duration.ofSeconds(1).toNanos();
 
     /** How long all operations may stall, or nodes may keep rejecting one kind of operation, in nanoseconds. */
@@ -37,17 +43,21 @@ final class Progress {
      */
     private static final long KIND_LIMIT = Duration.ofSeconds(5).toNanos();
 
-    /** The minimum number of consecutive requests that no node served. Fewer can occur by chance. */
+    /**
+     * The minimum number of consecutive requests that no node served for a stall to be reported. Fewer can occur by
+     * chance.
+     */
     private static final int MIN_ERRORS = 5;
 
     /**
-     * The minimum number of consecutive failures if they may be conflicts or failed preconditions, which are common.
+     * The minimum number of consecutive failures for a stall to be reported if the failures may be conflicts or failed
+     * preconditions, which are common.
      */
     private static final int MIN_FAILURES = 50;
 
     /**
-     * A kind of operation is rare if it has less than this share of all attempts. Plain reads, writes and transactions
-     * are never rare.
+     * The share of all attempts below which a kind of operation is rare, so that it may never succeed without affecting
+     * the verdict. Plain reads, writes and transactions are never rare.
      */
     private static final double RARE = 0.05;
 
@@ -56,7 +66,8 @@ final class Progress {
     private final boolean timed;
     private final History history;
 
-    // Both fields are built on first use: they require sorting, and are not needed if every operation succeeds.
+    // timeline and recovering are built on first use: they require sorting, and are not needed if every operation
+    // succeeds.
     private @Nullable Timeline timeline;
     private @Nullable Intervals recovering;
 
@@ -247,9 +258,9 @@ final class Progress {
     }
 
     /**
-     * Returns whether nodes kept rejecting the stalled requests between faults while other requests succeeded. Those
-     * successes show that the cluster had recovered, so frequent faults cannot hide a problem such as an exhausted
-     * quota.
+     * Returns whether, while no fault was active, nodes kept rejecting the requests of this stall although other
+     * requests succeeded. Those successes show that the cluster had recovered, so this detects a problem such as an
+     * exhausted quota even if frequent faults leave little time outside the recovery periods.
      */
     private boolean rejecting(Stall stall) {
         List<Attempt> rejected = stall.unexcused(timeline().excused(Duration.ZERO, Duration.ZERO)).stream()
@@ -268,7 +279,7 @@ final class Progress {
         return conclusive(stall.unexcused(recovering()));
     }
 
-    /** Returns whether there are enough unsuccessful attempts to rule out chance. */
+    /** Returns whether there are too many unsuccessful attempts to be explained by chance. */
     private static boolean conclusive(List<Attempt> failures) {
         List<Attempt> counted = failures.stream()
                 .filter(attempt -> !attempt.blocking() || attempt.rejected())

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 
 /** The times of a history at which faults were active, clients were idle and operations succeeded, in nanoseconds. */
 final class Timeline {
-    /** Shorter pauses between operations come from the request rate. */
+    /**
+     * The shortest time without a pending operation that counts as idle, in nanoseconds. Shorter pauses come from the
+     * clients' rate limit.
+     */
     private static final long IDLE = Duration.ofSeconds(3).toNanos();
 
     /** Jepsen's conventional names for operations that end a fault. */
@@ -25,8 +28,8 @@ final class Timeline {
     private final long busy;
 
     /**
-     * The time span of nemesis operations in another tool's format, which {@link FaultPeriod} cannot parse. It is empty
-     * if there are none.
+     * The start of the time span of the nemesis operations that are in another tool's format, which {@link FaultPeriod}
+     * cannot parse. {@code foreignTo} is its end. The span is empty if there are no such operations.
      */
     private long foreignFrom = Long.MAX_VALUE;
 

@@ -89,7 +89,10 @@ public final class Fencing implements Checker {
         private long count;
 
         /**
-         * @param issued whether a lock issued these tokens, in which case they must be unique
+         * Creates a tracker for the fencing tokens of one lock or one resource.
+         *
+         * @param issued true for the tokens that a lock issued, which must be unique; false for those that a resource
+         *     accepted
          */
         Tokens(History history, ViolationCollector findings, boolean issued) {
             this.history = history;

@@ -103,11 +103,11 @@ public final class ReplicatedLog implements Checker {
 
         private final Map<Object, Reached> furthest = new HashMap<>();
         /**
-         * Maps each process to the history index at which it started a full read that has not yet reached the end of
-         * the logs.
+         * Maps each process that is reading all logs from the start, and has not yet reached their end, to the history
+         * index at which it started.
          */
         private final Map<Integer, Integer> pendingFullReads = new HashMap<>();
-        /** The history index at which the latest completed full read started. */
+        /** The history index at which the latest complete read of all logs started. */
         private int lastFullRead = History.NONE;
 
         private long acknowledged;
@@ -269,7 +269,9 @@ public final class ReplicatedLog implements Checker {
             });
         }
 
-        /** Finds messages whose offset a consumer had already passed, or read, before they were sent. */
+        /**
+         * Finds {@code G1c-realtime} anomalies: messages whose offset a poll had already reached before they were sent.
+         */
         void checkCycles() {
             readBefore.forEach((message, reached) -> {
                 Long offset = offsetByMessage.get(message);

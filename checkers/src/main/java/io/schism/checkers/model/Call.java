@@ -26,7 +26,10 @@ public record Call(
         Objects.requireNonNull(nullRead, "nullRead");
     }
 
-    /** Returns whether a value read by this call carries no information, so that it matches every state. */
+    /**
+     * Returns whether a value read by this call matches every state, because the call is indeterminate or the value is
+     * null under {@link NullRead#ANY}.
+     */
     public boolean isUninformative(@Nullable Object read) {
         return !completed || (read == null && nullRead == NullRead.ANY);
     }

@@ -73,7 +73,8 @@ final class FencingLock implements Model {
                 return List.of();
             }
             if (token == null) {
-                // If no token has been issued yet, keep the minimum, which is below any observable token.
+                // An indeterminate acquire gets the smallest possible token. If none has been issued yet, that is
+                // Long.MIN_VALUE, which is below any observable token.
                 long least = before.token == Long.MIN_VALUE ? Long.MIN_VALUE : Math.addExact(before.token, 1);
                 return List.of(new State(process, least));
             }

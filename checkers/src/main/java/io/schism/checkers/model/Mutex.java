@@ -58,8 +58,8 @@ final class Mutex implements Model {
             return state.equals(Optional.empty()) ? List.of(Optional.of(process)) : List.of();
         }
 
-        // In a legal sequence, each acquire is directly followed by its release, so the sequence stays legal without
-        // the calls of one process.
+        // The calls of one process form a removable group: in a legal sequence, each acquire is directly followed by
+        // its release, so the sequence stays legal without them.
         @Override
         public Object group() {
             return process;
