@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The initial value is {@code [version, value]}. By default the register is unset, at version 0.
  */
 final class VersionedRegister implements Model {
-    /** Represents any value that was written but never read. */
+    /** A placeholder for every value that is written but never read, so that the search treats such writes alike. */
     private static final Object UNOBSERVED = new Object();
 
     @Override

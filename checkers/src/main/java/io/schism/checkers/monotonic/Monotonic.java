@@ -14,15 +14,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that observations of an increasing value never decrease.
+ * Checks that a value that should only increase, such as a counter, is never observed to decrease.
  *
  * <p>Operations may have any name. Each {@code ok} completion with an integer value is an observation, such as a
  * {@code read}, an {@code inc} that returns the new value, or a revision. A completion that repeats the value of its
- * invocation, as a write does, is ignored, and so are {@code info} and {@code fail} completions. Each key is a separate
- * value.
+ * invocation, as a write does, is ignored, and so are {@code info} and {@code fail} completions. Each key is checked
+ * separately.
  *
- * <p>The anomaly is {@code non-monotonic-read}: a call returned a lower value than one that completed before it was
- * invoked. Runs in one pass and ignores the budget.
+ * <p>The anomaly is {@code non-monotonic-read}: a call returned a lower value than an earlier call, which had completed
+ * before the later call was invoked. Runs in one pass and ignores the budget.
  */
 public final class Monotonic implements Checker {
     private static final String NAME = "monotonic";

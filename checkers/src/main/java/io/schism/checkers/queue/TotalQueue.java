@@ -97,7 +97,7 @@ public final class TotalQueue implements Checker {
         return totals.dequeued == 0 ? "nothing was dequeued" : null;
     }
 
-    /** The counts over all queues. */
+    /** The numbers of attempted, acknowledged, dequeued and anomalous elements, summed over all queues. */
     static final class Totals {
         long attempted;
         long acknowledged;

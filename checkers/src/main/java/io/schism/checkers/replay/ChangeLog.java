@@ -25,12 +25,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The totally ordered changes of a store, assembled from watch responses. Each {@code ok changes} operation on all keys
- * claims to contain every change in a range of revisions. Responses that cover the same revision must agree. If they do
- * not, that is a violation, and the majority decides what the log contains. Immutable after construction.
+ * The totally ordered changes of a store, assembled from watch responses. Each successful poll of a watch on all keys
+ * (a {@code changes} operation) claims to contain every change in a range of revisions. Responses that cover the same
+ * revision must agree. If they do not, that is a violation, and the log keeps the events that most responses delivered.
+ * Immutable after construction.
  */
 final class ChangeLog {
-    /** The limit on revisions, which index an array. It is far above the size of any real history. */
+    /** An upper bound on revisions, because they are used as array indices. It is far above any real revision. */
     private static final long MAX_REVISIONS = 200_000_000;
 
     private static final Entry[] NO_CHANGES = {};
@@ -62,7 +63,7 @@ final class ChangeLog {
         return log;
     }
 
-    /** Returns whether the log starts at the first revision. */
+    /** Returns whether the log starts at the store's first revision, so that no earlier change is missing. */
     boolean complete() {
         return first <= 1;
     }
@@ -73,7 +74,8 @@ final class ChangeLog {
     }
 
     /**
-     * Returns the changes at a revision up to {@link #end}. Empty if a request used the revision but changed nothing.
+     * Returns the changes at a revision, which must not exceed {@link #end}. The list is empty if a request consumed
+     * the revision but changed no key.
      */
     List<Entry> at(long revision) {
         return Arrays.asList(row(revision));
@@ -119,7 +121,7 @@ final class ChangeLog {
         return found;
     }
 
-    /** Returns the last change of each of these keys up to this revision, including deletions. */
+    /** Returns the last change of each key in a range up to a revision, including deletions. */
     List<Entry> lastChanges(KeyRange range, long revision) {
         Set<String> names = range.end() == null
                 ? Set.of(range.first())
@@ -130,7 +132,7 @@ final class ChangeLog {
     }
 
     /**
-     * Checks the response of a watch on some keys against the known part of the log.
+     * Checks a response of a watch on one key or key range against the change log, up to {@link #end}.
      *
      * @param index the history index of the response
      * @param compacted the revision up to which compaction may have removed prev_kv
@@ -386,7 +388,7 @@ final class ChangeLog {
 
     private void decide(long revision, Map<List<Entry>, List<Integer>> votes) {
         List<Map.Entry<List<Entry>, List<Integer>>> ranked = new ArrayList<>(votes.entrySet());
-        // A tie goes to the version with more events: a member is more likely to drop an event than to invent one.
+        // In a tie, prefer the longer list of events: a member is more likely to drop an event than to invent one.
         ranked.sort((one, other) -> one.getValue().size() != other.getValue().size()
                 ? other.getValue().size() - one.getValue().size()
                 : other.getKey().size() - one.getKey().size());

@@ -24,9 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attributes every change in the log to the request that made it. An acknowledged write names its revision. Other puts
- * are identified by their unique value, and lease expirations by their keys. Indeterminate deletes and appends are
- * matched to the remaining revisions, one each. Not thread-safe.
+ * Attributes every change in the {@link ChangeLog} to the request that made it. An acknowledged write is identified by
+ * the revision in its response, any other put by its unique value, and a lease expiration by the keys that it deletes.
+ * Each remaining revision is matched to a distinct indeterminate delete or append. Not thread-safe.
  */
 final class ChangeSources {
     private static final int NO_WRITER = -1;
@@ -48,7 +48,7 @@ final class ChangeSources {
     private long @Nullable [] firstWrites;
     private final List<PendingViolation> violations = new ArrayList<>();
 
-    /** Maps each invocation index to the revision at which the value of an indeterminate request appears in the log. */
+    /** Maps the invocation index of an indeterminate write to the revision at which its value appears in the log. */
     private final Map<Integer, Long> appliedAt = new HashMap<>();
 
     /** Maps each lock key to the indexes of the lock and campaign invocations that create it. */
@@ -89,7 +89,8 @@ final class ChangeSources {
      * Records that a write was acknowledged at a revision.
      *
      * @param effect the changes that the write must have made
-     * @return the violation, if the revision has another writer or other changes
+     * @return a violation if another write was acknowledged at that revision, or if the revision's changes in the log
+     *     differ from {@code effect}
      */
     Optional<PendingViolation> acknowledged(int completion, long revision, List<Entry> effect) {
         int invocation = history.pairOf(completion);
@@ -211,10 +212,11 @@ final class ChangeSources {
     private record Attempt(int index, StoreRequest request) {}
 
     /**
-     * Scans all write requests of the history.
+     * Indexes the write requests of the history by the values that they write, and collects the indeterminate deletes
+     * and appends.
      *
-     * @param writers has the unattributed values as keys; this method adds the indexes of the invocations that wrote
-     *     each value
+     * @param writers maps each value whose writer is still unknown to a list, to which this method adds the indexes of
+     *     the invocations that wrote the value
      * @return the indeterminate requests whose changes cannot be identified by a value
      */
     private List<Attempt> attempts(Map<String, List<Integer>> writers) {
@@ -359,8 +361,8 @@ final class ChangeSources {
     }
 
     /**
-     * Returns whether the lock service made a change: it creates a waiter's key, and deletes the key when the client
-     * releases the lock or gives up.
+     * Returns whether a lock or election request accounts for a change. The store creates a key for each waiting
+     * client, and deletes the key when the client releases the lock or gives up.
      */
     private boolean madeByLocks(Entry change, long revision) {
         int deliveryIndex = log.deliveredAt(revision);
@@ -377,7 +379,7 @@ final class ChangeSources {
         return completion != History.NONE && history.get(completion).type() == Operation.Type.OK;
     }
 
-    /** Returns the ID of the lease whose keys these changes delete, all of them and no others; otherwise 0. */
+    /** Returns the ID of a lease if the changes delete exactly the keys attached to that lease; otherwise 0. */
     private long leaseThatEnded(long revision, List<Entry> changes) {
         Entry first = log.get(changes.get(0).key(), revision - 1);
         if (first == null || first.lease() == 0 || !changes.stream().allMatch(Entry::deleted)) {

@@ -139,7 +139,9 @@ public record Entry(
                 : value.substring(0, 20) + "…" + value.substring(length - 20) + " (" + length + " characters)";
     }
 
-    /** Returns the fields that differ from those of another entry with the same key and abbreviated value. */
+    /**
+     * Formats the fields in which this entry differs from another. Empty if {@link #event} already tells them apart.
+     */
     private List<String> differences(Entry other) {
         List<String> fields = new ArrayList<>();
         if (!event().equals(other.event())) {

@@ -164,7 +164,7 @@ public final class EtcdReport {
 
     /** Adds one {@code changes} operation per response, covering the revisions since the previous response. */
     private static void changes(WatchStream watch, int process, ReportedLog log, TimedOperations moments) {
-        // Revision 1 is the empty store, so a watch from revision 2 is complete.
+        // Revision 1 is the empty store, so a watch from revision 2 misses no change and also covers revision 1.
         long next = watch.from() == 2 ? 1 : watch.from();
         for (Fields response : watch.responses()) {
             List<Entry> changes = log.events(response);

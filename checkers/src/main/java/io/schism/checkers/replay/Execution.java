@@ -36,7 +36,7 @@ final class Execution {
     private final List<Entry> changes = new ArrayList<>();
     private @Nullable Mismatch mismatch;
 
-    /** The keys that the current step reads; {@code revision} is the revision at which it reads them. */
+    /** The keys that the current request or transaction step reads, as of the field {@code revision}. */
     private List<KeyRange> scope = List.of();
 
     private long revision;

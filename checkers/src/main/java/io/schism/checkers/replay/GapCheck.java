@@ -51,10 +51,10 @@ final class GapCheck {
     private final ViolationCollector findings;
     private final BudgetMeter meter;
 
-    /** Maps each key and revision to the acknowledged changes. */
+    /** The changes made by acknowledged writes, by key and then by revision. */
     private final NavigableMap<String, NavigableMap<Long, Change>> acknowledged = new TreeMap<>();
 
-    /** Maps each key and revision to the changes that a read or a watch returned. */
+    /** The changes that a read or a watch returned, by key and then by revision. */
     private final Map<String, NavigableMap<Long, Change>> observed = new HashMap<>();
 
     private final NavigableMap<Long, List<Change>> byRevision = new TreeMap<>();
@@ -369,7 +369,7 @@ final class GapCheck {
         report(title, anomaly, step, observation, change, evidenceClause(change), null);
     }
 
-    /** Reports each change once, because later responses repeat the same anomaly. */
+    /** Reports an anomaly at most once per change of a key, because later responses would only repeat it. */
     private void report(
             String title,
             String anomaly,

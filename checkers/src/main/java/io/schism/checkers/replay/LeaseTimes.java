@@ -19,23 +19,23 @@ final class LeaseTimes {
     /** Pairs of a term and the time at which it was first observed, in ascending order. */
     private final List<long[]> terms = new ArrayList<>();
 
-    /** Maps each lease to the time at which its last grant or keep-alive completed, with any outcome. */
+    /** Maps each lease to the time at which its last grant or keep-alive completed, successfully or not. */
     private final Map<Long, Long> lastActivity = new HashMap<>();
 
-    /** Maps each leader term to the time of the first grant response. */
+    /** Maps each Raft term to the time of the first response to a lease grant in that term. */
     private final Map<Long, Long> firstGrantTime = new HashMap<>();
 
     private boolean clocksUnreliable;
 
-    /** A grant or keep-alive. It guarantees the TTL from the time at which the request was sent. */
+    /** An acknowledged grant or keep-alive. The lease must live for one TTL from the time the request was sent. */
     private record Extension(int index, long observedAt, long until, long seconds, long term, long leader) {}
 
-    /** Maps each leader term to the highest revision in any response. */
+    /** Maps each Raft term to the highest revision in any grant or keep-alive response of that term. */
     private final Map<Long, Long> highestRevision = new HashMap<>();
 
     /**
-     * Maps each leader term to the time at which the last acknowledged grant was sent. The leader had a quorum until
-     * then.
+     * Maps each Raft term to the time at which its last acknowledged lease grant was sent. A grant needs a quorum, so
+     * the term's leader still had one at that time.
      */
     private final Map<Long, Long> quorumUntil = new HashMap<>();
 
@@ -78,15 +78,15 @@ final class LeaseTimes {
     }
 
     /**
-     * Checks whether a lease should have expired by the time a later grant, of another lease, was sent. If so, returns
-     * for how many nanoseconds nothing could have extended the lease; otherwise returns 0.
+     * Checks whether a lease should have expired by the time the grant of another lease was sent. If so, returns how
+     * long the lease had gone without anything that could restart its TTL, in nanoseconds; otherwise returns 0.
      *
-     * <p>A new leader restarts the TTL of all leases, and etcd adds an election timeout, which is shorter than the TTL.
-     * Therefore only time under a single leader and without faults counts. Stores that do not report the leader's term
-     * are not checked.
+     * <p>A new leader restarts the TTL of all leases, and etcd extends it by an election timeout, which is shorter than
+     * the TTL. Therefore only time under a single leader and without faults counts. Stores that do not report the
+     * leader's term are not checked.
      *
-     * @param sent the time at which the later grant was sent
-     * @param leader the term in which the later grant was acknowledged
+     * @param sent the time at which the other lease's grant was sent
+     * @param leader the term in which that grant was acknowledged
      * @param healed the time at which the last fault was healed
      */
     long overdue(long lease, long sent, long leader, long healed) {
@@ -154,12 +154,13 @@ final class LeaseTimes {
      * Returns by how many nanoseconds a lease expired early, or 0 if its expiration is legal.
      *
      * <p>In some etcd versions, a leader that resumes after a pause revokes leases that its successor has kept alive
-     * (etcd-io/etcd#15247). Responses of those versions include the term. Once the term has changed, only the grant
-     * counts, because every leader knows of it.
+     * (etcd-io/etcd#15247). For those versions the history records the term of each lease response. Once the term has
+     * changed, keep-alives are ignored and only the grant guarantees a TTL, because every leader knows of the grant.
      *
      * <p>In all versions, a partitioned leader keeps acknowledging keep-alives from memory (etcd-io/etcd#18428). A
-     * keep-alive therefore counts only if its term lasted until the keys were deleted, or if a later grant proves that
-     * its leader still had a quorum. In that case, every later leader restarts the TTL.
+     * keep-alive therefore guarantees a TTL only if its term lasted until the lease's keys were deleted, or if a later
+     * grant in that term proves that the leader still had a quorum. Any new leader was then elected after the
+     * keep-alive, and restarted the TTL.
      *
      * @param revision the revision that deleted the keys of the lease
      * @param observedAt the time at which a client observed the deletion

@@ -55,7 +55,7 @@ final class PendingViolation {
         return this;
     }
 
-    /** Adds the response at this history index to the evidence, as proof that it returned this revision. */
+    /** Adds the response at history index {@code completion} to the evidence, to show the revision that it returned. */
     PendingViolation withResponse(int completion, long returnedRevision) {
         responses.put(completion, returnedRevision);
         return this;

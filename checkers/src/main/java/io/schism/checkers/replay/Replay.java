@@ -65,8 +65,8 @@ public final class Replay implements Checker {
     public static final Duration LEASE_SLACK = Duration.ofSeconds(10);
 
     /**
-     * The key of an evidence detail. Its value is true if the only defect of a watch response is that the first events
-     * of a new watch lack prev_kv.
+     * The name of a flag in the details of a violation's evidence. The flag is true if the only defect of a watch
+     * response is that the first events of a new watch lack prev_kv.
      */
     public static final String LEADING_EVENTS_LACK_PREVIOUS = "leadingEventsLackPrevious";
 
@@ -84,7 +84,7 @@ public final class Replay implements Checker {
         return new Pass(history, budget).run();
     }
 
-    /** The state of one check. */
+    /** One run of the checker over one history, with its mutable state. */
     private static final class Pass {
         private final History history;
         private final ViolationCollector findings;
@@ -107,7 +107,10 @@ public final class Replay implements Checker {
         /** The history index of the last grant response that was checked. */
         private int lastGrant = NONE;
 
-        /** Maps each process to the request that continues its watch, once that watch has delivered an event. */
+        /**
+         * Maps each process whose watch has delivered an event to the poll that would continue that watch. Any other
+         * poll by the process counts as a new watch.
+         */
         private final Map<Integer, Changes> continuations = new HashMap<>();
 
         private long checked;
@@ -387,7 +390,8 @@ public final class Replay implements Checker {
         }
 
         /**
-         * Returns the key of a single-key read if it changed after the revision, which shows the staleness; else null.
+         * Returns the key of a single-key get if that key changed after the revision, so that the evidence can show the
+         * change that the stale read missed. Otherwise returns null.
          */
         private @Nullable String changedKey(StoreRequest request, long revision) {
             return request instanceof Get get
@@ -400,7 +404,8 @@ public final class Replay implements Checker {
         private void acquired(int index, Acquire request, AcquireResponse response) {
             Entry own = log.get(response.key(), response.revision());
             if (own == null) {
-                // etcd 3.4 does not check that the waiter's key still exists when its turn comes (etcd-io/etcd#11456).
+                // Not a violation: etcd 3.4 grants a lock even if the waiting client's key is gone
+                // (etcd-io/etcd#11456).
                 return;
             }
             if (response.created() != 0 && response.created() != own.createRevision()) {
@@ -440,9 +445,10 @@ public final class Replay implements Checker {
         }
 
         /**
-         * Returns whether an older candidate's key still existed when a campaign returned. etcd reports the revision at
-         * which the campaign began, not the one at which it was won. The key is therefore known to have existed only if
-         * a write sent after the campaign's response was applied before the key's deletion.
+         * Returns whether an older election candidate's key still existed when a campaign request returned. The
+         * response carries the revision at which the campaign began, not the one at which it was won. The older key is
+         * therefore known to have outlasted the campaign only if a write that was sent after the response has a lower
+         * revision than the key's deletion.
          */
         private boolean stillHeld(Entry waiting, int index, AcquireResponse response) {
             Entry deletion = log.nextChange(waiting.key(), response.revision());

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * lease. Acknowledged writes supply the revisions that no watch of all keys delivered.
  */
 final class ReportedLog {
-    /** Maps each revision to the new value of each key in delivery order, or null for a deletion. */
+    /** Maps each revision to the keys that it changed, in delivery order, and their new values (null if deleted). */
     private final TreeMap<Long, Map<String, @Nullable String>> changes = new TreeMap<>();
 
     private final Map<Long, Map<String, Entry>> entries = new HashMap<>();
@@ -165,12 +165,15 @@ final class ReportedLog {
         return events;
     }
 
-    /** Returns the first revision after those that watches of all keys delivered. */
+    /** Returns the revision that follows the last one delivered by any watch on all keys. */
     long restFrom() {
         return watched + 1;
     }
 
-    /** Returns the changes from {@link #restFrom} up to the first revision whose changes are unknown. */
+    /**
+     * Returns a synthetic watch response with the changes that only acknowledged writes reveal: those from
+     * {@link #restFrom} up to the first revision whose changes are unknown.
+     */
     Optional<WatchResponse> rest() {
         List<Entry> rest = new ArrayList<>();
         long revision = watched;

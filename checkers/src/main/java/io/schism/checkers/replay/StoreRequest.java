@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * and the value of its invocation in a history, and {@link #of} parses them. Immutable.
  */
 public sealed interface StoreRequest {
-    /** Returns the function name in a history, such as {@code put}, {@code get} or {@code txn}. */
+    /** Returns the {@code f} of this request's invocation, such as {@code put}, {@code get} or {@code txn}. */
     String f();
 
-    /** Returns the value in a history. Fields that have their default value are omitted. */
+    /** Returns the {@code value} of this request's invocation. Fields that have their default value are omitted. */
     Map<String, Object> json();
 
     /** Returns whether this request can never change the store. */
@@ -443,10 +443,11 @@ public sealed interface StoreRequest {
     }
 
     /**
-     * Waits for a lock ({@code lock}) or for leadership ({@code campaign}). The store creates the key
-     * {@code NAME/LEASE}, with the lease ID in hexadecimal. The oldest key under the name is the owner.
+     * Waits for a lock ({@code lock}) or to win an election ({@code campaign}). The store creates the key
+     * {@code NAME/LEASE}, with the lease ID in hexadecimal. The client with the oldest key under {@code NAME/} holds
+     * the lock or is the leader.
      *
-     * @param election whether this is a campaign
+     * @param election true for {@code campaign}, false for {@code lock}
      * @param value the value of the key; empty for a lock
      */
     record Acquire(boolean election, String name, long lease, String value) implements StoreRequest {
@@ -524,8 +525,8 @@ public sealed interface StoreRequest {
      * @param from the start revision
      * @param newWatch whether to open a new watch instead of continuing the previous one
      * @param until the revision that the node must eventually deliver, or 0 for no requirement
-     * @param node the zero-based index of that node; used only with {@code until}
-     * @param watched the keys to watch, or null for all keys. The change log is built from watches of all keys.
+     * @param node the zero-based index of the node that must deliver {@code until}; unused if {@code until} is 0
+     * @param watched the keys to watch, or null for all keys. Only watches on all keys contribute to the change log.
      */
     record Changes(
             long from,
@@ -533,12 +534,12 @@ public sealed interface StoreRequest {
             long until,
             long node,
             @Nullable WatchOptions watched) implements StoreRequest {
-        /** Creates a watch of all keys that does not have to reach any revision. */
+        /** Creates a poll of a watch on all keys, with no revision that the node is required to deliver. */
         public Changes(long from, boolean newWatch) {
             this(from, newWatch, 0, 0, null);
         }
 
-        /** Creates a watch of some keys. */
+        /** Creates a poll of a watch on one key or key range. */
         public Changes(long from, WatchOptions watched) {
             this(from, false, 0, 0, watched);
         }

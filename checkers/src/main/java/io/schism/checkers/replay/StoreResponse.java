@@ -187,7 +187,10 @@ public sealed interface StoreResponse {
      *     that has no effect (etcd-io/etcd#18428); otherwise 0
      */
     record LeaseResponse(long revision, long lease, long seconds, long term, long leader) implements StoreResponse {
-        /** Creates a response of a store in which a stale leader cannot acknowledge keep-alives. */
+        /**
+         * Creates a response with {@code leader} set to 0, for stores whose stale leaders cannot acknowledge
+         * keep-alives.
+         */
         public LeaseResponse(long revision, long lease, long seconds, long term) {
             this(revision, lease, seconds, term, 0);
         }
@@ -230,7 +233,8 @@ public sealed interface StoreResponse {
     /**
      * A batch of watch events.
      *
-     * @param revision the revision up to which the events are complete, from the requested start revision
+     * @param revision the end of the covered range: the batch claims to hold every event from the requested start
+     *     revision up to this one
      * @param changes the events, in order
      * @param previous the prev_kv of each event in the same order, if requested; omitted for keys that did not exist
      */

@@ -37,7 +37,7 @@ public final class StoreText {
                 return Optional.of(request(parsed));
             }
             StoreResponse result = StoreResponse.of(parsed, response);
-            // Evidence shows an excerpt of a long watch response and counts the other events.
+            // In evidence, a long watch response is truncated, and "omitted" is the number of events left out.
             long omitted = Fields.of(response).number("omitted", 0);
             Map<String, Object> fields = new HashMap<>(result.json());
             if (omitted > 0) {

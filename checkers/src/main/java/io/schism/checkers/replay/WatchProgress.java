@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks whether the final watch of each node reached its target revision. Nodes count from 0. Not thread-safe. */
+/**
+ * Tracks whether each node's watch caught up with the required revision at the end of the run. Nodes are numbered from
+ * 0. Not thread-safe.
+ */
 final class WatchProgress {
     private final Map<Long, Long> targets = new TreeMap<>();
     private final Map<Long, Long> delivered = new HashMap<>();

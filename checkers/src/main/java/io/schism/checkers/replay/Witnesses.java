@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class Witnesses {
     private final History history;
 
-    /** Maps each history index to the revisions to keep if the operation is a watch response. */
+    /** Maps the history index of each operation to show to the revisions whose watch events are shown with it. */
     private final SortedMap<Integer, Set<Long>> shown = new TreeMap<>();
 
     Witnesses(History history) {
@@ -87,7 +87,10 @@ final class Witnesses {
         return (response.node() == null ? "the watch of " : "") + response.source();
     }
 
-    /** Returns the clause that names the earlier response in a real-time violation. */
+    /**
+     * Returns the part of a real-time violation's message that says which node or client had already seen a revision
+     * before the offending request was sent.
+     */
     static String alreadyReturned(Operation response, long revision) {
         return response.source() + " had already " + (response.node() == null ? "received" : "returned") + " revision "
                 + revision + time(response) + ", before the request was sent";

@@ -49,14 +49,14 @@ public sealed interface Observation {
     /**
      * The Raft status of a node.
      *
-     * @param coherent whether term, vote and leadership were read atomically, and the term is the one that must survive
-     *     a restart
+     * @param coherent whether term, vote and leadership were read atomically from the node's Raft state, so that the
+     *     term is Raft's persistent {@code currentTerm}
      * @param leads whether the node is the leader of this term
-     * @param vote the node that it voted for in this term, or null if it has not voted or the system does not report
-     *     votes
-     * @param leader the leader that it knows of, or null
-     * @param commit its commit index, or {@link #NOT_REPORTED} if the system reports only the applied index
-     * @param applied its applied index, which may have been read after {@code commit}
+     * @param vote the candidate that the node voted for in this term, or null if it has not voted or the system does
+     *     not report votes
+     * @param leader the leader that the node knows of, or null
+     * @param commit the commit index, or {@link #NOT_REPORTED} if the system reports only the applied index
+     * @param applied the applied index, which may have been read after {@code commit}
      */
     record Status(
             String node,
@@ -99,8 +99,8 @@ public sealed interface Observation {
     }
 
     /**
-     * The applied index and revision of a node, read consistently after the run. A node that only lags has a lower
-     * applied index.
+     * A node's applied index and the matching revision, read after the run. The pair distinguishes a diverged node,
+     * which has another revision at the same applied index, from a lagging node, which has a lower applied index.
      *
      * @param applied the index of the last applied entry
      * @param revision the revision after exactly that entry

@@ -71,8 +71,8 @@ record Observations(
     }
 
     /**
-     * Returns the number of cluster restores before an observation. Two observations are comparable only if they have
-     * the same number.
+     * Returns how often the cluster was restored from a snapshot before an observation. Two observations are comparable
+     * only if no restore lies between them.
      */
     long restoresBefore(Observation observation) {
         return restores.before(observation.occasion().requestTime());

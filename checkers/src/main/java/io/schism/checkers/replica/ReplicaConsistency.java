@@ -73,7 +73,7 @@ public final class ReplicaConsistency implements Checker {
                 NAME, worst, reason(parts, worst) + uncheckedSuffix, details(responses), List.of(), parts);
     }
 
-    /** Joins the reasons of the parts that have the worst verdict. */
+    /** Joins the reasons of those sub-checks ({@code parts}) whose verdict is {@code worst}. */
     private static String reason(List<CheckResult> parts, Verdict worst) {
         return parts.stream()
                 .filter(part -> part.verdict() == worst)
@@ -161,10 +161,10 @@ public final class ReplicaConsistency implements Checker {
     /**
      * Checks that no entry is applied before it is committed (Ongaro and Ousterhout, 2014, section 5.3).
      *
-     * <p>etcd reads the commit index before the applied index, so a single response can show an entry as applied but
-     * not committed. The next response must show it as committed, unless the node restarted in between. A violation
-     * therefore needs three consecutive responses: to explain those, the node would have had to restart twice, and to
-     * reapply as many entries each time.
+     * <p>etcd reads the commit index before the applied index, so a single status response can show an entry as applied
+     * but not committed. The next response must show the entry as committed, unless the node restarted in between. A
+     * violation is therefore reported only if this fails twice in a row, across three consecutive responses. A correct
+     * node would have to restart twice, and reapply as many entries each time, to produce such responses.
      */
     record Applied(Observations responses) {
         static final String NAME = "applied";

@@ -98,8 +98,8 @@ record StateHashes(Observations observations) {
     }
 
     /**
-     * Returns whether these hashes include one from every node taken after the run. Samples of the same revision taken
-     * during the run do not count.
+     * Returns whether every node contributed a hash that was taken after the run. Hashes taken during the run do not
+     * count, even if they have the same revision.
      */
     private boolean complete(List<StateHash> hashes) {
         return nodesOf(hashes.stream().filter(hash -> hash.occasion().atRest()).toList())

@@ -85,11 +85,11 @@ record Terms(Observations responses, Faults faults) {
         return one == null || other.term() > one.term() ? other : one;
     }
 
-    /** The fault periods, queried for their effect on a node's persistent state. */
+    /** The faults of a run. Determines whether a fault can excuse a node for forgetting its term or vote. */
     record Faults(List<FaultPeriod> periods) {
         /**
-         * The faults after which a node may start from scratch: it was replaced by an empty node, possibly after file
-         * corruption, or the whole cluster was restored from a snapshot.
+         * The faults that may legitimately erase a node's term and vote: the node is replaced by an empty one, possibly
+         * after file corruption, or the whole cluster is restored from a snapshot.
          */
         // Histories of earlier releases call corrupt-file "damage".
         private static final Set<String> REPLACING = Set.of("wipe", "membership", "corrupt-file", "damage", "restore");

@@ -235,7 +235,10 @@ public final class Saga implements Checker {
                     && "whole".equals(value.get("end"));
         }
 
-        /** Returns the clause that explains why an order should have no steps. */
+        /**
+         * Returns the end of a violation message, which says whether the order had failed, vanished or been
+         * compensated.
+         */
         String describeAbort(int index) {
             Operation end = at(index);
             return end.type() == Operation.Type.FAIL

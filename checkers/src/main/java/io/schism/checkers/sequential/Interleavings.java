@@ -39,7 +39,7 @@ final class Interleavings {
     private final List<Access> accesses;
     private final BudgetMeter meter;
     private final int[] registers;
-    /** The number of remaining {@code ok} operations that expect each value. */
+    /** For each value, the number of unapplied {@code ok} reads and compare-and-sets that must observe it. */
     private final int[] expected;
     /** The number of remaining operations that can write each value. */
     private final int[] writable;
@@ -147,7 +147,10 @@ final class Interleavings {
         return candidates.iterator();
     }
 
-    /** Adds the indeterminate operations that write a value, or that lead to it through further compare-and-sets. */
+    /**
+     * Adds to {@code candidates} the indeterminate operations that can write {@code value} now, or that start a chain
+     * of indeterminate compare-and-sets that ends in it.
+     */
     private void addWriters(int value, Set<Integer> awaited, List<Integer> candidates) {
         Deque<Integer> queue = new ArrayDeque<>(List.of(value));
         while (!queue.isEmpty()) {
@@ -155,8 +158,8 @@ final class Interleavings {
             if (!awaited.add(awaitedValue)) {
                 continue;
             }
-            // Among the operations whose process has reached them, those with the same effect are interchangeable, so
-            // try only one.
+            // An operation is enabled once its predecessor in its process has been applied. Enabled operations with the
+            // same effect are interchangeable, so try only one of them.
             Set<Integer> effects = new HashSet<>();
             for (int i : indeterminateByValue.getOrDefault(awaitedValue, List.of())) {
                 meter.work(1);

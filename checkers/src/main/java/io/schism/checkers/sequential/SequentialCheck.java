@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class SequentialCheck {
     private static final double SUBSET_TIME_FRACTION = 0.25;
     private static final double EVIDENCE_TIME_FRACTION = 0.5;
-    /** The step limit for searching a sub-history, which can be harder to decide than the whole history. */
+    /** Limits each search of a sub-history, because a sub-history can be harder to decide than the whole history. */
     private static final long STEPS_PER_ATTEMPT = 100;
 
     private static final int OPERATIONS_IN_SUMMARY = 12;
@@ -149,7 +149,7 @@ final class SequentialCheck {
         }
     }
 
-    /** Removes operations in decreasing chunks, as long as the rest still has no legal order. */
+    /** Shrinks a counterexample by removing ever smaller chunks of operations while the rest has no legal order. */
     private List<Access> shrink(List<Access> violating, BudgetMeter meter) {
         List<Access> core = violating;
         try {
@@ -170,7 +170,7 @@ final class SequentialCheck {
                 }
             } while (core.size() < before);
         } catch (BudgetExceededException e) {
-            // The verdict is unaffected; the counterexample is just not minimal.
+            // Out of budget: the violation stands, but its counterexample may not be minimal.
         }
         return core;
     }

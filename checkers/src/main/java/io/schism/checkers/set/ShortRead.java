@@ -8,9 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Abbreviates a large set read for evidence. The value becomes a map with the number of {@code elements}, the relevant
- * element under {@code with} or {@code without}, and {@code times} if that element is duplicated. It is a map because a
- * reader would mistake a shortened list for the whole set.
+ * Abbreviates a read of a large set for evidence. The list of elements is replaced by a summary such as
+ * {@code {"elements": 500, "without": 7}}: the size of the list, and the offending element under {@code with} if the
+ * read returned it or {@code without} if not. A duplicated element also has its count under {@code times}. A truncated
+ * list would be mistaken for the whole set.
  */
 public final class ShortRead {
     private static final int MAX_LENGTH = 8;

@@ -78,8 +78,9 @@ final class Accesses {
     }
 
     /**
-     * Returns the version of a key that a transaction wrote, or a negative number if the transaction is not indexed
-     * here or did not write the key. {@code tableNumber} is its number in the {@link TransactionTable}.
+     * Returns the version of a key that a transaction wrote, or a negative number if the transaction is not in
+     * {@link Observations#members} or did not write the key. {@code tableNumber} is the transaction's number in the
+     * {@link TransactionTable}.
      */
     int version(int tableNumber, int ofKey) {
         return versions.get(id(tableNumber, ofKey));

@@ -49,7 +49,7 @@ final class Anomalies {
         this.options = options;
     }
 
-    /** Counts an occurrence. The supplier is called only if its evidence is reported. */
+    /** Counts one occurrence of an anomaly. {@code evidence} is evaluated only if the result shows this occurrence. */
     void add(String anomaly, Supplier<Evidence> evidence) {
         int count = counts.merge(anomaly, 1, Integer::sum);
         if (count <= MAX_EVIDENCE) {

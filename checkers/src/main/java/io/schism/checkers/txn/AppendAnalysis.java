@@ -129,7 +129,8 @@ final class AppendAnalysis {
         boolean anomalous = order(key, mops, from) || suspect;
         reads(key, mops, from, to);
         addWriteDependencies(key);
-        // Readers of the last observed version missed every unobserved append.
+        // An append that no read observed follows every observed version, so it overwrote what the readers of the last
+        // observed version saw.
         edges.addAntiDependencies(tailReaders, unseen, options.directEdges());
         if (anomalous) {
             elementChecker.check(orders[key], appends, mops, from, to);
@@ -240,8 +241,8 @@ final class AppendAnalysis {
     }
 
     /**
-     * Adds the wr edge for a read and returns the index of its version in the version order: {@link #UNSEEN} for the
-     * initial version, and less than that for a version outside the order.
+     * Adds the wr edge for a read, and returns the index in the version order of the version that was read. Returns
+     * {@link #UNSEEN} for the initial version, and a number below {@code UNSEEN} for a version outside the order.
      */
     private int version(int mop, int[] mops, int from) {
         long last = transactions.value()[mop];

@@ -187,8 +187,8 @@ final class AppendEvidence {
         }
 
         /**
-         * Returns whether the list that a read returned contains the element of an append. For the two ends of an rw
-         * edge, this is possible only if the reads of the key are mutually inconsistent.
+         * Returns whether the list that a read returned contains the element of an append. If an rw edge leads from the
+         * read to the append, the list can contain the element only if the key's reads contradict each other.
          */
         private boolean contains(int read, int append) {
             return formatter.valueOf(read) instanceof List<?> list

@@ -27,7 +27,7 @@ final class Clauses {
     private int variables;
     private boolean contradictory;
 
-    /** Creates an empty set. {@link #solve} starts from the assignment in {@code values} and updates it. */
+    /** Creates an empty set of clauses. {@link #solve} starts from the assignment in {@code values} and updates it. */
     Clauses(BitSet values, BudgetMeter meter) {
         this.values = values;
         this.meter = meter;

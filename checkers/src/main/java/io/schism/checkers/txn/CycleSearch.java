@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches a strongly connected component for one short cycle of each anomaly class (G0, G1c, G-single, G-nonadjacent,
- * G2), most severe class first. Skips classes that an earlier cycle implies.
+ * G2), most severe class first. Skips classes that a cycle already found implies.
  *
- * <p>For all classes but one, the components of a {@link Subgraph.View} decide in linear time whether a cycle exists,
- * and only then is a short one searched for. The exception is G-single (exactly one anti-dependency), which needs a
- * separate search per anti-dependency. Only that search can reach the step limit without a result.
+ * <p>For every class except G-single, the strongly connected components of a {@link Subgraph.View} show in linear time
+ * whether a cycle exists, and the search for a short cycle runs only if one does. G-single (exactly one
+ * anti-dependency) needs a separate search per anti-dependency, so it is the only class that can reach the step limit
+ * without a result.
  *
  * <p>It suffices to search for closed walks, because a shortest closed walk without adjacent anti-dependencies is a
  * simple cycle. If the walk visited a transaction twice, it could be split there into two shorter walks, and the split
@@ -111,7 +112,7 @@ final class CycleSearch {
     }
 
     /**
-     * Finds a short cycle in a view.
+     * Finds a short cycle that uses only the edges that {@code searchView} allows.
      *
      * @param antiDependencyFirst whether the cycle must start with an anti-dependency
      * @param laterRule where the rest of the cycle may use anti-dependencies
@@ -274,8 +275,8 @@ final class CycleSearch {
     }
 
     /**
-     * Enqueues a node if it is unvisited and in the same component as {@code goal}, the node at which the walk started.
-     * Returns whether the node is {@code goal}, which closes the cycle.
+     * Enqueues a vertex of the view if it is unvisited and in the same strongly connected component as {@code goal},
+     * the vertex at which the walk started. Returns whether the vertex is {@code goal}, which closes the cycle.
      */
     private boolean reach(int node, int from, Edge.Type type) {
         if (node == goal) {

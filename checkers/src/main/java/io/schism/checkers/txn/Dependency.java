@@ -20,11 +20,11 @@ record Dependency(Kind kind, int from, int to, int subject, int literal) {
         PROCESS,
         /** {@code from} completed before the invocation of {@code to}, and so before all later invocations. */
         COMPLETED,
-        /** {@code to} is the next invocation after {@code from}. */
+        /** Real-time order: {@code to} is the next transaction to be invoked after {@code from} was invoked. */
         NEXT_INVOCATION,
-        /** The transaction starts after its invocation. */
+        /** Links a transaction's invocation to its start; {@code from} and {@code to} are the same transaction. */
         INVOKED,
-        /** The transaction starts before it commits. */
+        /** Links a transaction's start to its commit; {@code from} and {@code to} are the same transaction. */
         RUNS
     }
 }

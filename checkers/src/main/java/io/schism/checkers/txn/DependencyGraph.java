@@ -121,7 +121,10 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
             return hub;
         }
 
-        /** Creates one hub per prefix of the writers, or per suffix if {@code direction} is -1. */
+        /**
+         * Returns one new hub per writer. Hub {@code i} leads to writer {@code i} and to all writers before it in the
+         * list, or to all writers after it if {@code direction} is -1.
+         */
         private int[] chain(IntList writers, int direction) {
             int size = writers.size();
             int[] hubs = new int[size];

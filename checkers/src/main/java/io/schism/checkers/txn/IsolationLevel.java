@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The consistency models that constrain the version order. The definitions are those of Cerone, Bernardi and Gotsman,
- * "A Framework for Transactional Consistency Models with Atomic Visibility" (CONCUR 2015), and of Bailis et al.,
- * "Highly Available Transactions" (VLDB 2013).
+ * The consistency models whose check requires a search for a version order. The definitions are those of Cerone,
+ * Bernardi and Gotsman, "A Framework for Transactional Consistency Models with Atomic Visibility" (CONCUR 2015), and of
+ * Bailis et al., "Highly Available Transactions" (VLDB 2013).
  *
  * <p>Read committed and weaker models need no search: if the known dependencies have no cycle, every topological order
- * of them is a valid version order.
+ * of the transactions yields a valid version order.
  */
 enum IsolationLevel {
     STRICT_SERIALIZABLE(Rule.SERIAL, Order.REALTIME, "strict-serializable"),
@@ -34,9 +34,9 @@ enum IsolationLevel {
 
     /** Defines the writes that a read must observe. */
     enum Rule {
-        /** All writes that committed before the transaction. */
+        /** The writes of every transaction that precedes the reader in the serial order. */
         SERIAL,
-        /** All writes that committed before the transaction started. */
+        /** The writes of every transaction that committed before the reader started. */
         SNAPSHOT,
         /** The writes of every transaction that the reader observed, directly or transitively. */
         TRANSITIVE,

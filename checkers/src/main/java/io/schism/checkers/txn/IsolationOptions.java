@@ -105,7 +105,7 @@ public final class IsolationOptions {
         return emptyAtStart;
     }
 
-    /** Returns the code of the initial value of every register, or null if it is unknown. */
+    /** Returns the initial value of every register, encoded by {@code codes}, or null if that value is unknown. */
     @Nullable Long initialCode(Codes codes) {
         return initial == null && !emptyAtStart ? null : (Long) codes.code(initial);
     }

@@ -65,7 +65,8 @@ public final class ListAppend implements Checker {
         DependencyGraph.Builder edges = new DependencyGraph.Builder(transactions.count(), meter);
         AppendAnalysis analysis =
                 new AppendAnalysis(transactions, semantics, formatter, anomalies, edges, options, meter);
-        // Unobserved appends can follow any topological order, so an acyclic graph already proves serializability.
+        // Serializability needs no search for a version order: if the dependency graph is acyclic, any topological
+        // order of it also orders the appends that no read observed.
         List<IsolationLevel> levels = options.levels().stream()
                 .filter(level -> level.rule() != IsolationLevel.Rule.SERIAL)
                 .toList();

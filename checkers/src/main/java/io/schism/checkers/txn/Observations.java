@@ -22,11 +22,11 @@ import java.util.stream.IntStream;
 @SuppressWarnings("ArrayRecordComponent")
 record Observations(
         TransactionTable table, int[] members, int[] source, int[] readBy, List<Chain> chains, boolean lists) {
-    /** The state of a key before its first write. */
+    /** In {@code source}, marks a read of a key's initial state, before its first write. */
     static final int INITIAL = -1;
     /**
-     * Marks a micro-operation that is not a read of another transaction's write or of the initial state, or a
-     * transaction that has no reader.
+     * In {@code source}, marks a micro-operation that read neither another transaction's write nor the initial state.
+     * In {@code readBy}, marks a transaction whose writes were never read.
      */
     static final int NONE = -2;
 
@@ -78,8 +78,8 @@ record Observations(
             }
         }
         for (Chain chain : lists ? chains : List.<Chain>of()) {
-            // A list read observes every writer in the chain. Skip the last writer: it is already marked if a read
-            // ended with its append, and otherwise no read observed it.
+            // The list read that established the chain observed its writers, so mark them as read. Skip the last
+            // writer: either a read ended with its append, which set readBy above, or no read observed it.
             for (int i = 0; i + 1 < chain.writers().length; i++) {
                 readBy[chain.writers()[i]] = chain.witnesses()[0];
             }

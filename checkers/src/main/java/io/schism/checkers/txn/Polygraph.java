@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Polygraph {
-    /** A forbidden cycle, which exists whenever all literals of its edges hold. */
+    /** A cycle that the isolation level forbids. It exists whenever the SAT literals of all its edges are true. */
     record Conflict(List<Dependency> cycle) {
         int[] literals() {
             return cycle.stream()
@@ -50,7 +50,7 @@ final class Polygraph {
     private final int count;
     private final int firstInvocation;
 
-    /** The edges of the graph, by their number in {@link #order}. */
+    /** The edges of the graph, indexed by the edge numbers that {@link #order} assigns. */
     private final List<Dependency> edges = new ArrayList<>();
     /** Variable {@code v} is true if version {@code lower[v]} precedes version {@code higher[v]}. */
     private final IntList lower = new IntList(16);
@@ -64,7 +64,10 @@ final class Polygraph {
     private final TopologicalOrder order;
     private boolean needsSolver;
 
-    /** Creates the known edges. If {@code proof} is given, {@link #solve} adds every conflict to it. */
+    /**
+     * Creates a polygraph with the edges that hold in every version order. If {@code proof} is not null, {@link #solve}
+     * adds every forbidden cycle that it finds to that list.
+     */
     Polygraph(Observations observed, IsolationLevel level, BudgetMeter meter, @Nullable List<Conflict> proof) {
         this.observed = observed;
         this.level = level;
@@ -236,7 +239,10 @@ final class Polygraph {
         }
     }
 
-    /** Adds the edges for the value of a variable or, if they close a cycle, those for the opposite value. */
+    /**
+     * Adds the edges implied by the order of two versions that a SAT variable currently selects. If they close a cycle,
+     * tries the opposite order.
+     */
     private void decide(int variable) {
         int literal = values.get(variable) ? variable : -variable;
         boolean fixed = pruned.get(variable);

@@ -33,7 +33,9 @@ final class RegisterAnalysis {
     private final int keys;
     private final VersionEdges[] known;
     private final List<VersionSource> sources = new ArrayList<>();
-    /** The keys whose inferred initial value is not null and is consistent with all other observations. */
+    /**
+     * The keys that appear to have held a non-null value before the history began, with no evidence to the contrary.
+     */
     private final BitSet preloaded = new BitSet();
 
     private final IntList initialReaders = new IntList(16);
@@ -113,7 +115,7 @@ final class RegisterAnalysis {
         return requestedSources;
     }
 
-    /** Returns the known order of a key's versions, apart from the initial version coming first. */
+    /** Returns the known ordered pairs of a key's versions. That the initial version comes first is left implicit. */
     VersionEdges known(int keyNumber) {
         return known[keyNumber];
     }
@@ -202,8 +204,8 @@ final class RegisterAnalysis {
     }
 
     /**
-     * Returns a transaction that read an unwritten value of the key other than {@code version}, or
-     * {@link RegisterKey#NONE}. At most one of the two unwritten values can be the initial value.
+     * Returns a transaction that read a second value of the key that no transaction wrote, besides {@code version}, or
+     * {@link RegisterKey#NONE}. At most one of the two values can be the key's initial value.
      */
     private int otherState(int version) {
         for (int i = key.from(); i < key.to(); i++) {
@@ -245,7 +247,7 @@ final class RegisterAnalysis {
         edges.addAntiDependencies(initialReaders, writers, options.directEdges());
     }
 
-    /** Reports lost updates, and returns whether the transactions of one of them read the key's initial version. */
+    /** Reports a key's lost updates, and returns whether any of them was an update of the key's initial version. */
     private boolean lostUpdates(int keyNumber) {
         int[] firstUpdater = new int[0];
         for (int access = 0; access < key.accesses; access++) {

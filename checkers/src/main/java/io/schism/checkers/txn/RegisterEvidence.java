@@ -76,7 +76,7 @@ final class RegisterEvidence {
                 other);
     }
 
-    /** Builds the evidence for a cyclic version order. {@code key} must be loaded with {@code keyNumber}. */
+    /** Builds the evidence for a cyclic version order. The caller must first call {@code key.load(keyNumber)}. */
     Evidence cyclicVersions(int keyNumber, RegisterKey key, VersionSource source, int[] cycle, VersionEdges all) {
         List<Integer> ids = new ArrayList<>();
         List<String> clauses = new ArrayList<>();

@@ -18,7 +18,7 @@ final class RegisterKey {
     private final TransactionTable transactions;
     private final TransactionFormatter formatter;
     private final TransactionTable.ByKey byKey;
-    /** The code of every key's initial value, or null to infer it from the reads. */
+    /** The encoded initial value of every key, or null to infer each key's initial value from its reads. */
     private final @Nullable Long initial;
 
     private final LongIndex index = new LongIndex();
@@ -29,7 +29,7 @@ final class RegisterKey {
     int[] write = new int[64];
     /** For each version, whether the transaction that wrote it later overwrote it. */
     boolean[] intermediate = new boolean[64];
-    /** The value code of each version. */
+    /** The value of each version, encoded by {@link Codes}. */
     long[] code = new long[64];
 
     /** The number of transactions that accessed the key. The arrays below list them in completion order. */
@@ -104,7 +104,9 @@ final class RegisterKey {
         return initial == null && code[0] != Codes.NIL;
     }
 
-    /** Infers the initial value: the only unwritten value that was read, or null if there is not exactly one. */
+    /**
+     * Infers the initial value: the only value that was read but never written, or null unless there is exactly one.
+     */
     private long firstValue() {
         long first = Codes.NIL;
         for (int i = from(); i < to(); i++) {

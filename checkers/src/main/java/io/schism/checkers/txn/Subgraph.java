@@ -179,9 +179,10 @@ final class Subgraph {
     }
 
     /**
-     * A view of a component whose cycles are the closed walks that obey an {@link RwRule}. Each vertex {@code v}
-     * appears twice: as {@code 2v + 1} when reached by an anti-dependency that the rule must track, and as {@code 2v}
-     * otherwise. These are followed by one vertex per entry of {@link Subgraph#row}.
+     * A filtered graph over a strongly connected component. The cycles of this graph are the component's closed walks
+     * that obey an {@link RwRule}. Each vertex {@code v} of the component appears twice: as {@code 2v + 1} when reached
+     * by an anti-dependency that the rule must track, and as {@code 2v} otherwise. The remaining vertices, one per
+     * entry of {@link Subgraph#row}, represent the process or real-time order.
      *
      * @param subgraph the component
      * @param data the allowed data edges: a mask of {@link DependencyGraph#WW} and {@link DependencyGraph#WR}
@@ -223,7 +224,9 @@ final class Subgraph {
             return next(vertex, slot);
         }
 
-        /** Returns the target of a component's edge in this view, or {@link #HIDDEN}. */
+        /**
+         * Returns the vertex of this view to which edge {@code slot} leads, or {@link #HIDDEN} if the view excludes it.
+         */
         int next(int vertex, int slot) {
             int kinds = subgraph.kinds[slot];
             int target = 2 * subgraph.target[slot];

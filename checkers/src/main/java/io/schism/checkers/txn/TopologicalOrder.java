@@ -100,7 +100,7 @@ final class TopologicalOrder {
     /**
      * Adds an edge between two different vertices unless it closes a cycle.
      *
-     * @param certain matches the edges that hold unconditionally, which the returned path prefers
+     * @param certain matches the edges that hold unconditionally; the returned path uses as few other edges as possible
      * @return null if the edge was added, otherwise the edges of a path from {@code target} to {@code source}
      */
     int @Nullable [] add(int source, int target, IntPredicate certain) {

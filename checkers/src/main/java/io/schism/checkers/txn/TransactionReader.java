@@ -203,13 +203,14 @@ final class TransactionReader {
         /** Returns the name of the write micro-operation: {@code append} or {@code w}. */
         String writeName();
 
-        /** Records a read by a committed transaction and returns the code to store for its value. */
+        /** Records a read by a committed transaction, and returns the value read as a long (see {@link Codes}). */
         long read(int transaction, int key, @Nullable Object value);
 
         /**
-         * Called after all micro-operations of a committed transaction have been read.
+         * Called once the reader has parsed all micro-operations of a committed transaction.
          *
-         * @param keys the key number of each micro-operation; empty if there are fewer than two
+         * @param keys the key number of each micro-operation; empty if the transaction has fewer than two
+         *     micro-operations
          */
         void committed(int transaction, List<?> microOperations, int[] keys);
     }

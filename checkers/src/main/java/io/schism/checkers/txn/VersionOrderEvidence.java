@@ -123,7 +123,10 @@ final class VersionOrderEvidence {
         return clauses.solve();
     }
 
-    /** Returns the literals of a conflict, except those that order an initial version first, which always hold. */
+    /**
+     * Returns the SAT literals that a conflict assumes. Omits those that say that a key's initial version precedes
+     * another version, because they are always true.
+     */
     private static int[] assumptions(Conflict conflict, Polygraph polygraph) {
         return Arrays.stream(conflict.literals())
                 .filter(literal -> !polygraph.accesses().initial(polygraph.earlier(literal)))
@@ -138,7 +141,8 @@ final class VersionOrderEvidence {
                         + name(accesses.writer(polygraph.later(literal))))
                 .collect(Collectors.joining(" and "));
         List<Dependency> cycle = new ArrayList<>(conflict.cycle());
-        // A real-time dependency consists of several edges and must not wrap around.
+        // One real-time dependency spans several consecutive edges. Rotate the cycle so that it does not start in the
+        // middle of them.
         while (cycle.get(0).kind() == Dependency.Kind.INVOKED
                 || cycle.get(0).kind() == Dependency.Kind.NEXT_INVOCATION) {
             Collections.rotate(cycle, 1);

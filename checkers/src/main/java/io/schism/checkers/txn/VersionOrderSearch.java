@@ -67,8 +67,9 @@ final class VersionOrderSearch {
     }
 
     /**
-     * Returns whether a version order satisfies a stronger level that also respects real-time or process order. The
-     * extra edges of such levels leave few choices, so they are quick to decide, and many systems satisfy one of them.
+     * Returns whether some version order satisfies an isolation level that is stronger than {@code level} and includes
+     * real-time or process order. This is a shortcut: the additional edges leave few choices, so such levels are quick
+     * to decide, and many systems satisfy one of them.
      */
     private static boolean hasStrongerOrder(Observations observed, IsolationLevel level, BudgetMeter meter) {
         for (IsolationLevel stronger : IsolationLevel.values()) {
@@ -91,8 +92,8 @@ final class VersionOrderSearch {
     }
 
     /**
-     * Removes transactions in decreasing chunks, as long as the remaining transactions still have no valid version
-     * order.
+     * Shrinks a counterexample by removing ever smaller chunks of transactions, as long as the remaining transactions
+     * still have no valid version order.
      */
     private static Observations shrink(Observations observed, IsolationLevel level, BudgetMeter meter) {
         Observations core = observed;
@@ -100,21 +101,22 @@ final class VersionOrderSearch {
             int size = core.members().length;
             while (size > 1) {
                 size = (Math.min(size, core.members().length) + 1) / 2;
-                // Going backwards keeps the earliest violation.
+                // Remove the latest transactions first, so that the earliest violation remains.
                 for (int end = core.members().length; end > 0; end -= size) {
                     int[] members = core.members();
                     Observations rest = core.restrictedTo(IntStream.concat(
                                     Arrays.stream(members, 0, Math.max(0, end - size)),
                                     Arrays.stream(members, end, members.length))
                             .toArray());
-                    // Each attempt gets a new meter, so that the memory of earlier attempts does not count against it.
+                    // Each attempt gets a new budget meter, so that it is not charged for the memory of earlier
+                    // attempts.
                     if (!hasOrder(rest, level, meter.share(1))) {
                         core = rest;
                     }
                 }
             }
         } catch (BudgetExceededException e) {
-            // The verdict is unaffected; the counterexample is just not minimal.
+            // Out of budget: the violation stands, but its counterexample may not be minimal.
         }
         return core;
     }
@@ -128,7 +130,7 @@ final class VersionOrderSearch {
                 }
             }
         } catch (BudgetExceededException e) {
-            // The models found so far are violated in any case.
+            // Out of budget: report only the consistency models already known to be violated.
         }
         return models;
     }

@@ -118,9 +118,9 @@ public final class KnownChanges {
     }
 
     /**
-     * Returns the state of a key just before a revision, to check a client that saw the value written at revision
-     * {@code observedRevision}. Any known later change proves that value stale, even if watches do not cover all
-     * revisions.
+     * Returns the state of a key just before {@code revision}, for comparison with a value that a client saw and that
+     * was written at {@code observedRevision}. If a later change of the key is known, that value is stale, so the state
+     * after the change is returned even if watches do not cover all revisions.
      */
     public PriorState before(String key, long revision, long observedRevision) {
         PriorState before = before(key, revision);

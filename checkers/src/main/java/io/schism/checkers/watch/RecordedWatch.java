@@ -65,7 +65,7 @@ record RecordedWatch(
                 .toList();
     }
 
-    /** Returns the first revision that this watch must cover completely, or 0 if that is unknown. */
+    /** Returns the first revision from which this watch must deliver every matching event, or 0 if that is unknown. */
     long first() {
         if (from > 0) {
             return from;
@@ -81,7 +81,10 @@ record RecordedWatch(
         return 0;
     }
 
-    /** Returns the last revision that this watch must cover completely, or 0 if there is none. */
+    /**
+     * Returns the highest revision of this watch's events and progress notifications, or 0 if it has none. The watch
+     * must have delivered every matching event up to that revision.
+     */
     long last() {
         long last = 0;
         for (Response response : responses) {

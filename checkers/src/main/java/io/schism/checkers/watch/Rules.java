@@ -26,8 +26,8 @@ final class Rules {
     private Rules() {}
 
     /**
-     * A watch guarantee. {@code name} is the title of a violation's evidence, and {@code anomaly} is the prefix of its
-     * message.
+     * A watch guarantee with the labels of its violations: {@code name}, such as {@code unique}, is the title of the
+     * evidence, and {@code anomaly}, such as {@code Duplicate event}, starts the message.
      */
     record Rule(String name, String anomaly, Guarantee guarantee) {}
 
@@ -211,7 +211,10 @@ final class Rules {
         }
     }
 
-    /** Checks that versions are consecutive. A skipped version reveals a change that no other operation shows. */
+    /**
+     * Checks that each event of a key increments the key's version by one. A skipped version reveals a missed change
+     * even if no other watch or acknowledged write shows it.
+     */
     private static void versions(RecordedWatch stream, KnownChanges known, Reporter reporter) {
         Map<String, Event> latest = new HashMap<>();
         for (Event event : stream.events()) {

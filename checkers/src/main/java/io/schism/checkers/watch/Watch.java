@@ -100,8 +100,8 @@ public final class Watch implements Checker {
     }
 
     /**
-     * Returns the watch's completion, keeping only the responses that contain one of the revisions and the responses
-     * next to those.
+     * Returns the watch's completion, shortened for evidence: keeps only the responses that contain one of
+     * {@code revisions}, and the responses directly before and after those.
      */
     private static Operation excerpt(RecordedWatch stream, List<Long> revisions) {
         Set<Integer> kept = new LinkedHashSet<>();

@@ -76,7 +76,7 @@ class AvailabilityPropertyTest {
         return fault.from() < millis * MILLI && fault.to() >= millis * MILLI;
     }
 
-    /** Returns whether the unavailability that ends at this millisecond overlaps the fault. */
+    /** Returns whether the fault overlaps the period without a success of {@code f} that ends at {@code end} ms. */
     private static boolean overlaps(History history, String f, FaultPeriod fault, long end) {
         Set<Long> successes = successes(history, f);
         for (long time = end; time > 0; time--) {

@@ -22,7 +22,7 @@ class AvailabilityTest {
 
     @Test
     void downtimeSpansFromLastSuccessToNext() {
-        // Given a success every 10 ms, except from 990 to 1,700
+        // Given a successful read every 10 ms, except from 990 ms to 1,700 ms
         reads(0, 0, 990, 10);
         fault(1, "begun", 1_000);
         reads(0, 1_700, 3_000, 10);
@@ -44,7 +44,8 @@ class AvailabilityTest {
 
     @Test
     void excludesTimeWithoutQuorum() {
-        // Given a success every 10 ms, except from 990 to 1,700, and a fault until 1,500 on one of two or three nodes
+        // Given a successful read every 10 ms, except from 990 ms to 1,700 ms, and a fault on one node until 1,500 ms,
+        // in a cluster of two or of three nodes
         reads(0, 0, 990, 10);
         fault(1, "begun", 1_000);
         fault(1, "healed", 1_500);
@@ -97,7 +98,7 @@ class AvailabilityTest {
         assertThat((Double) check(TWO_NODES).details().get("errorsWithoutFault"))
                 .isEqualTo(0.01);
 
-        // 99 calls are too few for an error rate
+        // 99 calls are below the minimum sample size, so no error rate is reported
         operations.subList(0, 2).clear();
         assertThat(check(TWO_NODES).details()).containsEntry("errorsWithoutFault", null);
     }

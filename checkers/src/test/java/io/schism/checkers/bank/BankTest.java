@@ -81,7 +81,7 @@ class BankTest {
         assertThat(check(text, new Bank(Optional.empty())).verdict()).isEqualTo(Verdict.VALID);
     }
 
-    /** Both transfers read 4 from b and write back their own sum, so one update of b is lost. */
+    /** Two concurrent transfers each read a balance of 4 from account b and add to it, so one update of b is lost. */
     @Test
     void showsTransfersBeforeFirstWrongTotal() {
         String transfers = "1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1}"

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * different keys use the same register or account names.
  */
 class MultipleKeysTest {
-    /** Checks a history that writes and reads on key a, then reads on key b. */
+    /** Runs the named checker on three transactions: a write and a read on key a, then a read on key b. */
     private static CheckResult check(String name, String write, String read, String readOnOther) {
         StringBuilder text = new StringBuilder();
         String[] values = {"[a] " + write, "[a] " + read, "[b] " + readOnOther};

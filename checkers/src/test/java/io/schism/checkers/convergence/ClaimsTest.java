@@ -148,8 +148,8 @@ class ClaimsTest {
     }
 
     /**
-     * Returns whether the numbers that a message states about the adds are correct. {@code group} is the regex group of
-     * the first number.
+     * Returns whether a message correctly states the sum of the acknowledged adds, the number of indeterminate adds and
+     * the range of possible sums. {@code group} is the regex group of the first of these numbers.
      */
     private static boolean sumsAreCorrect(CallHistory history, Matcher match, int group) {
         TreeSet<Long> sums = new TreeSet<>(sums(history));

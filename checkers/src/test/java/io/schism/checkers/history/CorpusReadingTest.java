@@ -59,7 +59,9 @@ class CorpusReadingTest {
         }
     }
 
-    /** Ignores index and time, which the conversion to JSON added. */
+    /**
+     * Returns 0 if two operations have the same process, type, f and value. Only the JSON files have index and time.
+     */
     private static int compare(Operation one, Operation other) {
         boolean same = one.process() == other.process()
                 && one.type() == other.type()

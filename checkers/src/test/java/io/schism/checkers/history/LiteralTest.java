@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LiteralTest {
-    /** If a client writes numbers and reads strings, the message must show the difference. */
+    /** If a client writes the number 1 and reads the string "1", the violation message must tell the two apart. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             register    | write 1                | read null              | read "1"             | "1" was never written

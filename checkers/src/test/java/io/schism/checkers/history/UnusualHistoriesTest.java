@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests real-world files: unused fields may hold anything, and missing data is inferred only when unambiguous. */
+/**
+ * Tests parsing of irregular history files, as other tools write them: unused fields may hold anything, and missing
+ * data is inferred only when unambiguous.
+ */
 class UnusualHistoriesTest {
     private static RecordedHistory recorded(String name, byte[] bytes) throws IOException {
         return HistoryReader.read(new ByteArrayInputStream(bytes), name, HistoryOptions.ofDefaults());

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * In these histories {@code o/a} is x at revision 2 and y at revision 4, and {@code o/b} exists from revision 3 to 5.
- * One watch delivers all of these events.
+ * Tests histories in which object {@code o/a} is set to x at revision 2 and to y at revision 4, and object {@code o/b}
+ * is created at revision 3 and deleted at revision 5. One watch delivers all of these events.
  */
 class ApiObjectsTest {
     private static final String WRITES = """

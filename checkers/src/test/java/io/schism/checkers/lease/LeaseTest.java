@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Times are in milliseconds. Leases have a TTL of 100 ms, and the slack is 10 ms. */
+/** Times are in milliseconds. Leases have a TTL of 100 ms, and the checker tolerates a timing error of 10 ms. */
 class LeaseTest {
     private static final String GRANT = "0 invoke grant {\"ttl\":100} @0 ~ 0 ok grant {\"ttl\":100} @5 ~ ";
 
@@ -78,7 +78,7 @@ class LeaseTest {
                         + " at least 20 ms after the lease had ended");
     }
 
-    /** A group of three leases with a keep-alive in term 2 at revision 7. */
+    /** A history prefix that grants three leases in one operation and keeps them alive in term 2 at revision 7. */
     private static final String GROUP =
             "0 invoke grant {\"ttl\":100,\"leases\":3} @0 ~ 0 ok grant {\"ttl\":100,\"leases\":3} @5 ~"
                     + " 0 invoke keep-alive 3 @50 ~ 0 ok keep-alive {\"at\":7,\"term\":2%s} @60 ~";
@@ -99,8 +99,8 @@ class LeaseTest {
     }
 
     /**
-     * In every etcd version a stale leader acknowledges keep-alives from memory. The leader that revoked the lease must
-     * not.
+     * In every etcd version a stale leader acknowledges keep-alives from memory. A keep-alive that succeeds after the
+     * lease was revoked is therefore a violation only in the term of the revocation.
      */
     @ParameterizedTest
     @CsvSource({"1, VALID, 1", "2, INVALID, 0", "3, VALID, 0", "0, VALID, 0"})

@@ -42,7 +42,9 @@ final class BruteForce {
         return bruteForce.search(start, new boolean[bruteForce.calls.size()]);
     }
 
-    /** Returns the states that the last call to complete could have observed, ignoring its response. */
+    /**
+     * Returns the model states that the call that completes last could have observed, regardless of what it returned.
+     */
     static Set<ReferenceModel> observableStates(History history, ReferenceModel start) {
         BruteForce bruteForce = new BruteForce(history);
         Set<ReferenceModel> observableStates = new HashSet<>();

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies that a counterexample is small, was recorded as shown, and is invalid on its own, and that its message is
- * true of the whole history.
+ * Verifies that a counterexample is small, consists of unmodified operations of the history, and is invalid on its own,
+ * and that its message is true of the whole history.
  */
 @Timeout(value = 10, unit = java.util.concurrent.TimeUnit.MINUTES)
 class EvidenceTest {
@@ -561,7 +561,7 @@ class EvidenceTest {
                         .collect(Collectors.toSet());
     }
 
-    /** Returns whether the given value was absent immediately after the call took effect. */
+    /** Returns whether the call proves that the object did not hold {@code value} right after the call took effect. */
     private static boolean rulesOut(String model, Call call, String value) {
         if (call.invocation().f().equals("txn")) {
             String register = value.substring(0, value.indexOf(' '));

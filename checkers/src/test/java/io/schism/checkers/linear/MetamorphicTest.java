@@ -100,7 +100,10 @@ class MetamorphicTest {
         assertThat(valid).isPositive();
     }
 
-    /** Swaps two adjacent operations if that makes their calls overlap. */
+    /**
+     * Picks two adjacent operations at random. If they are a completion and another process's invocation, swaps them so
+     * that the two calls become concurrent.
+     */
     private static List<Operation> widened(List<Operation> lines, Random random) {
         List<Operation> wider = new ArrayList<>(lines);
         int index = random.nextInt(wider.size() - 1);

@@ -332,7 +332,7 @@ interface ReferenceModel {
         }
     }
 
-    /** The set model. {@code mix} lists the functions to generate, repeated by weight. */
+    /** The set model. {@code mix} lists the functions to generate; repeating a function makes it more likely. */
     record Elements(HashSet<Object> held, String mix) implements ReferenceModel {
         private Elements with(@Nullable Object element, boolean present) {
             HashSet<Object> updated = new HashSet<>(held);

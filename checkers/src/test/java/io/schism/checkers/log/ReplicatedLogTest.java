@@ -45,7 +45,9 @@ class ReplicatedLogTest {
                 .containsKey(anomaly);
     }
 
-    /** An unread message counts as lost only when every full read of the logs has reached the end. */
+    /**
+     * An unread message counts as lost only once every consumer that reads all logs from the start has reached the end.
+     */
     @Test
     void findsALostMessageOnceAllLogsAreReadToTheirEnds() {
         String read = TWO_SENT + """
@@ -83,7 +85,10 @@ class ReplicatedLogTest {
         assertThat(result.details()).containsEntry("anomalies", Map.of("poll-skip", 1L));
     }
 
-    /** All polls are in order and every message is read. Only the cycle shows that process 1 never gets message 8. */
+    /**
+     * Each poll is valid on its own. The violation shows only as a real-time cycle: message 8 is sent after process 1
+     * polled offset 5, but is stored at offset 3, so process 1 will never receive it.
+     */
     @ParameterizedTest
     @CsvSource({"3, INVALID", "6, VALID"})
     void detectsRealTimeCycle(long offset, Verdict verdict) {

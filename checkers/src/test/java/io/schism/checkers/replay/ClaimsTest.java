@@ -49,7 +49,10 @@ class ClaimsTest {
     /** Captures the request and the revision of its response. */
     private static final String RETURNED = REQUEST + " returned revision (\\d+)" + TIME;
 
-    /** Captures the same groups as {@link #RETURNED}; the lookahead reads the request first. */
+    /**
+     * Matches the start of a "Wrong response" message. The message names the revision before the request, so a
+     * lookahead captures the request first, to number the groups as in {@link #RETURNED}.
+     */
     private static final String WRONG =
             "Wrong response at revision (?=\\d+: " + REQUEST + ")(\\d+): \\1 by process \\d+ returned ";
 
@@ -434,7 +437,10 @@ class ClaimsTest {
         return history.calls().stream().filter(call -> (request(call) + ";").matches(".*put \\S+=" + value + "[;}].*"));
     }
 
-    /** Returns the indeterminate deletes that match a revision and were sent before any client observed it. */
+    /**
+     * Returns the indeterminate deletes that would make exactly the changes of a revision, and that were sent before
+     * any client observed that revision.
+     */
     private static List<Call> indeterminateDeletes(CallHistory history, long revision) {
         return sent(history, request -> deletes(history, request, revision)).stream()
                 .filter(call -> !call.ok() && !call.failed() && call.begin() < firstObserved(history, revision))

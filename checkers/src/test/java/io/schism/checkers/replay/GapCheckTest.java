@@ -45,7 +45,10 @@ class GapCheckTest {
                 .containsExactly(2L, 3L, 6L, 7L);
     }
 
-    /** Rows with an anomaly name are violations. Rows without one are similar histories that the gap can explain. */
+    /**
+     * Rows with an anomaly name are violations. Rows without one are similar histories that unobserved changes in the
+     * skipped revisions could explain.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             lost-write         | 1 invoke get {"key":"a"} ~ 1 ok get {"at":1000,"count":1,"entries":[["a",2,"x",1,2]]}
@@ -88,7 +91,7 @@ class GapCheckTest {
         }
     }
 
-    /** Removes every watch response that starts at or before a revision and reaches it. */
+    /** Removes every watch poll whose response covers {@code revision}, which leaves a gap in the change log. */
     private static History withoutEarlyWatches(History history, long revision) {
         List<Operation> kept = new ArrayList<>();
         for (int i = 0; i < history.size(); i++) {

@@ -225,7 +225,10 @@ class ReplayTest {
             this.history = history;
         }
 
-        /** Returns two successful campaigns, followed by {@code after}. The key of the first one is never deleted. */
+        /**
+         * Returns a history in which two candidates win the same election, followed by the operations in {@code after}.
+         * The first winner's key is never deleted.
+         */
         private static String campaigns(String after, long end, String last) {
             return """
                     0 invoke campaign {"name":"e","lease":1,"value":"v0"}
@@ -257,7 +260,10 @@ class ReplayTest {
                     + "1 ok txn {\"at\":4,\"succeeded\":true}\n" + LOG;
         }
 
-        /** Returns a watch of key a that delivers all its events with these prev_kv entries. */
+        /**
+         * Returns a watch of key a that delivers all events of that key, with {@code previous} as their prev_kv
+         * entries.
+         */
         private static String before(String previous) {
             return """
                     8 invoke changes {"key":"a","from":2,"previous":true}
@@ -266,8 +272,8 @@ class ReplayTest {
         }
 
         /**
-         * Returns a lease with a TTL of 2 s from term 1. Its key still exists when another grant is sent at
-         * {@code sent} ms and acknowledged in {@code term}.
+         * Returns a history in which a lease with a TTL of 2 s is granted in term 1. The lease's key still exists when
+         * a second grant is sent at {@code sent} ms and acknowledged in {@code term}.
          */
         private static String abandoned(String meanwhile, long sent, long term) {
             return """
@@ -289,7 +295,10 @@ class ReplayTest {
                     """.formatted(events);
         }
 
-        /** Extends {@link #renewed} with a grant that is sent near the keep-alive and acknowledged in the same term. */
+        /**
+         * Extends {@link #renewed} with the grant of a second lease, which is sent at {@code sent} ms, shortly before
+         * or after the keep-alive completes, and acknowledged in the same term.
+         */
         private static String grantAfterRenewal(long sent) {
             String grant = "1 invoke grant {\"seconds\":2} @" + sent + "\n";
             String next = sent < 1_510 ? "0 ok renew" : "9 invoke";
@@ -299,7 +308,7 @@ class ReplayTest {
                             "9 invoke", "1 ok grant {\"at\":2,\"lease\":8,\"seconds\":2,\"leader\":1} @1530\n9 invoke");
         }
 
-        /** Returns the grant of a second lease in this term, after the first lease has expired. */
+        /** Returns the grant of a second lease, acknowledged in {@code term} after the first lease has expired. */
         private static String grantIn(long term) {
             return """
                     0 invoke grant {"seconds":2} @2600
