@@ -69,7 +69,9 @@ final class Simulation {
         }
     }
 
-    /** Returns a history of about this many steps. It ends with a watch that delivers all events. */
+    /**
+     * Returns the history of a simulation of about {@code steps} steps, ending with a watch that delivers all events.
+     */
     static History run(Bug bug, long seed, int steps) {
         return run(new Simulation(bug, seed, false), steps);
     }
@@ -227,7 +229,10 @@ final class Simulation {
         return new Txn(comparisons, steps(client, depth, free), random.nextBoolean() ? List.of() : List.of(get0()));
     }
 
-    /** Returns random steps that write each key at most once, because etcd rejects duplicate keys in a transaction. */
+    /**
+     * Returns random operations for a transaction branch. They write each key at most once, because etcd rejects
+     * duplicate keys in a transaction.
+     */
     private List<StoreRequest> steps(Client client, int depth, List<String> free) {
         List<StoreRequest> steps = new ArrayList<>();
         for (int i = 1 + random.nextInt(3); i > 0 && !free.isEmpty(); i--) {

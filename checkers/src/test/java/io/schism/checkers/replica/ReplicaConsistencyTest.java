@@ -157,7 +157,7 @@ class ReplicaConsistencyTest {
         indices("n3", 100, 105);
         indices("n3", 107, 107);
         indices("n3", 107, 110);
-        // After a restart, both the commit index and the applied index are lower.
+        // Simulate a restart of n3, which lowers both its commit index and its applied index.
         indices("n3", 90, 90);
         indices("n3", 110, 110);
 

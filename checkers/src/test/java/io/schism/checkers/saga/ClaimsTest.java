@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Verifies every violation message of {@link Saga} independently against a random history. */
+/** Runs the {@link Saga} checker on random histories and independently verifies that each violation message is true. */
 class ClaimsTest {
     private static final String FOUND =
             "process (\\d+) found order (\\d+) with (none|steps? [\\d, ]+) of 3(?: steps)? applied";
@@ -87,12 +87,15 @@ class ClaimsTest {
         return Long.parseLong(match.group(2));
     }
 
-    /** Returns the steps that a message names, formatted as in the history: {@code [true, false, true]}. */
+    /**
+     * Converts the applied saga steps in a violation message to the history's format: steps 1 and 3 become
+     * {@code [true, false, true]}.
+     */
     private static String steps(Matcher match) {
         return Stream.of("1", "2", "3").map(match.group(3)::contains).toList().toString();
     }
 
-    /** Returns the order that a call placed, or -1. */
+    /** Returns the ID of the order in a {@code place} call, or -1 for any other call. */
     private static long order(Call call) {
         return call.invocation().f().equals("place")
                 ? (Long) ((Map<?, ?>) call.invocation().value()).get("order")
@@ -108,7 +111,9 @@ class ClaimsTest {
         return (Long) range.get("from") <= order(match) && order(match) < (Long) range.get("to");
     }
 
-    /** Returns the inspections that show the order as the message describes it. */
+    /**
+     * Returns the ok {@code inspect} calls that match the process, order ID and applied steps in a violation message.
+     */
     private static Stream<Call> inspections(CallHistory history, Matcher match) {
         return history.ok("inspect").stream()
                 .filter(call -> call.invocation().process() == Long.parseLong(match.group(1)))
@@ -117,8 +122,8 @@ class ClaimsTest {
     }
 
     /**
-     * Returns whether an inspection that fits the message was invoked after a call matching {@code before} had
-     * completed.
+     * Returns whether an {@code inspect} call that matches the violation message was invoked after a call matching
+     * {@code before} had completed.
      */
     private static boolean found(CallHistory history, Matcher match, Predicate<Call> before) {
         return inspections(history, match)

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Verifies each violation message for a store with a seeded bug against the whole history. */
+/** Runs the checkers on stores with seeded bugs, and verifies that each violation message is true of the history. */
 class ClaimsTest {
     private static final int SEEDS = 100;
     private static final int OPERATIONS = 60;
@@ -177,7 +177,7 @@ class ClaimsTest {
                 .stream().anyMatch(each -> String.valueOf(each).equals(element));
     }
 
-    /** Returns the time at which the element's add was acknowledged. */
+    /** Returns when the add of the set element in regex group {@code elementGroup} was acknowledged. */
     private static long acknowledgedAt(CallHistory history, Matcher match, int elementGroup) {
         return history.ok("add").stream()
                 .filter(value(match.group(elementGroup)).and(by(match, elementGroup + 1)))
@@ -213,7 +213,10 @@ class ClaimsTest {
                         .count();
     }
 
-    /** Verifies the reported bound, which follows from all adds, or from an earlier read and the adds after it. */
+    /**
+     * Returns whether a counter read really violates the bound in the violation message. The bound must follow from all
+     * adds, or from an earlier read and the adds after it.
+     */
     private static boolean violatesCounterBound(CallHistory history, Matcher match) {
         int up = match.group(3).equals("most") ? 1 : -1;
         long bound = up * number(match, 4);
@@ -231,7 +234,10 @@ class ClaimsTest {
                 });
     }
 
-    /** Returns the largest possible increase ({@code up} is 1) or decrease (-1) from {@code since} to the read. */
+    /**
+     * Returns the counter's largest possible increase (if {@code up} is 1) or decrease (if -1) between the time
+     * {@code since} and the read.
+     */
     private static long maxChange(CallHistory history, int up, long since, Call read) {
         long sum = 0;
         for (Call add : history.effective("add")) {

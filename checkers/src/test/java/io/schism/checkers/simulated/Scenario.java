@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * A checker with its clients and a store that has a seeded bug.
+ * A seeded-bug test case: a checker, a simulated store with a bug, and the requests that clients send to the store.
  *
  * @param checker the checker under test
  * @param store creates an empty store whose bug triggers with the given probability at each opportunity

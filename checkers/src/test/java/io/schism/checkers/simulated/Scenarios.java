@@ -55,7 +55,10 @@ public final class Scenarios {
                 lease(3, sparseLeaseCalls()));
     }
 
-    /** Returns scenarios so indeterminate that the bug may go undetected. False positives are still forbidden. */
+    /**
+     * Returns scenarios whose histories may be too ambiguous to reveal the seeded bug. The checker may miss the bug,
+     * but must never report the correct store as invalid.
+     */
     public static List<Scenario> ambiguous() {
         return List.of(lease(0.3, leaseCalls()));
     }
@@ -181,7 +184,7 @@ public final class Scenarios {
         };
     }
 
-    /** Seeded bug: a read misses one of the keys. */
+    /** Creates a store for the long-fork checker. Seeded bug: a multi-key read returns null for one of its keys. */
     private static Store forks(RandomGenerator random, double bugProbability) {
         Map<Object, Object> keys = new HashMap<>();
         return (f, value, time) -> {
@@ -218,7 +221,10 @@ public final class Scenarios {
         return random -> new Request(random.nextInt(3) > 0 ? "acquire" : "release", null);
     }
 
-    /** Rejects every release, because the store cannot identify its callers. Seeded bug: grants a held lock. */
+    /**
+     * Creates a lock that rejects every release, because the store cannot identify its callers. Seeded bug: the lock is
+     * granted while it is already held.
+     */
     private static Store lock(RandomGenerator random, double bugProbability) {
         boolean[] held = new boolean[1];
         return (f, value, time) -> {

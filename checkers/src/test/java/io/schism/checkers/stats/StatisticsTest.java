@@ -45,7 +45,7 @@ class StatisticsTest {
         call(0, "read", Type.FAIL, 5_000);
         // When
         Map<?, ?> latency = (Map<?, ?>) kind(check(), "read").get("latencyMs");
-        // Then, to the histogram's precision of three significant digits
+        // Then: the latencies are accurate to the histogram's precision of three significant digits.
         assertThat((Double) latency.get("p50")).isBetween(49.9, 50.1);
         assertThat((Double) latency.get("p99")).isBetween(98.9, 99.2);
         assertThat((Double) latency.get("max")).isBetween(99.9, 100.2);

@@ -10,8 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides consistency models by their axioms: tries every outcome of the indeterminate transactions, every commit order
- * and every set of visible transactions, and executes the reads. Shares no code with the checkers.
+ * Decides by brute force whether a history satisfies the axioms of a consistency model: tries every outcome of the
+ * indeterminate transactions, every commit order and every set of visible transactions, and executes the reads. Shares
+ * no code with the checkers.
  */
 final class BruteForceIsolation {
     private record Txn(int process, int invoked, int completed, boolean ok, List<?> mops) {
@@ -104,8 +105,8 @@ final class BruteForceIsolation {
     }
 
     /**
-     * Returns whether the transaction's reads are legal if each micro-operation sees at least the transactions that the
-     * previous one saw.
+     * Returns whether the transaction's reads are legal if the set of transactions visible to it may grow, but not
+     * shrink, from one micro-operation to the next.
      */
     private boolean explainsWithGrowingView(Txn txn, int index, int sees) {
         if (index == txn.mops().size()) {

@@ -70,7 +70,10 @@ class ClaimsTest {
                     .orElseThrow();
         }
 
-        /** Returns whether the transaction has this micro-operation. The value is formatted as in messages. */
+        /**
+         * Returns whether the named transaction has the micro-operation {@code [f key value]}, with {@code value}
+         * formatted as in violation messages.
+         */
         private boolean hasMicroOperation(CallHistory history, String name, String f, String key, String value) {
             return steps(call(history, name))
                     .anyMatch(step -> f.equals(step.get(0))

@@ -15,7 +15,9 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 
-/** Checks that diagrams are well-formed XML for any values, and bounded in size. */
+/**
+ * Checks that SVG diagrams of dependency cycles are bounded in size, and are well-formed XML whatever text they show.
+ */
 class DrawingTest {
     private static Document parse(String svg) throws Exception {
         return DocumentBuilderFactory.newInstance()

@@ -26,11 +26,16 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the checkers with Elle's results for every transactional history and option set in the corpus. */
+/**
+ * Compares the transaction checkers with Elle's recorded results, for every transactional history and set of checker
+ * options in the test corpus ({@code shared/corpus}).
+ */
 class ElleCorpusTest {
     private static final Path CORPUS = Path.of("..", "..", "shared", "corpus");
 
-    /** The files for which the expected result differs from Elle's, with the reason. */
+    /**
+     * The expected results for the corpus files on which Schism deliberately differs from Elle, each with the reason.
+     */
     private static final Map<String, Expected> DIFFERENT = Map.of(
             "elle/list-append-unfindable-g-single.jsonl",
             new Expected(
@@ -52,7 +57,7 @@ class ElleCorpusTest {
 
     static Stream<Named<Row>> rows() throws IOException {
         if (!Files.isDirectory(CORPUS)) {
-            // Return a placeholder that is skipped with a reason; an aborted argument source is not reported.
+            // Return a placeholder row that the test skips with a reason. JUnit would not report an abort here.
             return Stream.of(Named.of("all", new Row("", "", Map.of())));
         }
         List<Named<Row>> rows = new ArrayList<>();
@@ -157,7 +162,10 @@ class ElleCorpusTest {
                 : new String[0];
     }
 
-    /** Reads a history. In one of Elle's tests process 0 has two pending invocations, so each gets its own process. */
+    /**
+     * Reads a corpus history. In one of Elle's tests process 0 has two pending invocations, so in that file each
+     * invocation gets its own process.
+     */
     private static History read(Path file) throws IOException {
         if (!file.endsWith("rw-register-checker-test-initial-state.jsonl")) {
             return HistoryReader.read(file);

@@ -59,7 +59,7 @@ final class NaiveIsolation {
         this.data = new Edge.Type[txns.size()][txns.size()];
     }
 
-    /** Returns the classes of all cycles in a list-append history. */
+    /** Returns the anomaly names, such as G1c, of all dependency cycles in a list-append history. */
     static Set<String> listCycles(History history, Order order) {
         NaiveIsolation naive = new NaiveIsolation(history, order);
         naive.listEdges();
@@ -68,7 +68,7 @@ final class NaiveIsolation {
     }
 
     /**
-     * Returns the classes of all cycles in a register history.
+     * Returns the anomaly names, such as G1c, of all dependency cycles in a register history.
      *
      * @param later the known version order as {@code [key, value, later value]} triples; null always comes first
      */
@@ -211,7 +211,8 @@ final class NaiveIsolation {
     }
 
     /**
-     * Returns the value of a transaction's external read of a key as a list of at most one element, which may be null.
+     * Returns a list with the value, possibly null, that an ok transaction read from the key before writing it (its
+     * external read). The list is empty if there is no such read.
      */
     static List<@Nullable Object> externalRead(Txn txn, Object key) {
         List<@Nullable Object> found = new ArrayList<>();

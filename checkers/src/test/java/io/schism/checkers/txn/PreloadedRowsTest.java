@@ -26,7 +26,10 @@ class PreloadedRowsTest {
     private static final IsolationOptions SERIALIZABLE =
             IsolationOptions.builder().consistencyModels("serializable").build();
 
-    /** Returns a name, options, an anomalous history and a control history. The initial value is 9. */
+    /**
+     * Returns register test cases: a name, checker options, a history with the anomaly and a control history without
+     * it. Every key's initial value is 9.
+     */
     static Stream<Arguments> registers() {
         return Stream.of(
                 Arguments.of(

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Verifies the explanation of a {@code no-version-order} anomaly as a reader would: every stated fact is true of the
+ * Verifies the proof by cases that explains a {@code no-version-order} anomaly: every stated fact is true of the
  * history, the facts of each case form a cycle, and the cases cover every order of the writes.
  */
 final class ProofChecker {

@@ -132,7 +132,10 @@ class RwRegisterDifferentialTest {
         }
     }
 
-    /** The reference version order. Applies each assumption in turn and drops those that create a cycle. */
+    /**
+     * A reference implementation of version order inference. Adds the orderings implied by each assumption (writes
+     * follow reads, sequential keys, linearizable keys) in turn, and skips an assumption that would create a cycle.
+     */
     private static final class Versions {
         private final Set<List<?>> later = new HashSet<>();
         private boolean cyclic;

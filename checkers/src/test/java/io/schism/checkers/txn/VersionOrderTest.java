@@ -119,7 +119,8 @@ class VersionOrderTest {
 
     @Test
     void solverContinuesAcrossSlices() {
-        // Refuting eight pigeons in seven holes takes more conflicts than the solver may use between two budget checks.
+        // Encode the unsatisfiable pigeonhole problem with eight pigeons and seven holes. The SAT solver needs more
+        // conflicts to refute it than are allowed between two budget checks.
         Clauses clauses = new Clauses(new BitSet(), BudgetMeter.start(Budget.ofDefaults()));
         for (int pigeon = 0; pigeon < 8; pigeon++) {
             int[] nowhere = new int[7];

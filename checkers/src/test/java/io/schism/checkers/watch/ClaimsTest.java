@@ -236,7 +236,10 @@ class ClaimsTest {
         throw new AssertionError("no progress notification for revision " + revision);
     }
 
-    /** Returns the key's value before the event, once per watch that delivered the previous change; null if absent. */
+    /**
+     * Returns the key's value before the event, as reported by each watch that delivered the key's previous change. The
+     * value is null if the key did not exist.
+     */
     private static Stream<@Nullable Object> previousValues(CallHistory history, Map<?, ?> event) {
         List<Map<?, ?>> before = allEvents(history)
                 .filter(each -> each.get("key").equals(event.get("key")) && revision(each) < revision(event))

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Seeded-bug test with simulated watches in random batches: correct watches are valid, and buggy ones are invalid. */
+/**
+ * Checks that simulated watches are reported as valid when correct, and as invalid when they have a seeded bug. Events
+ * are batched into responses at random.
+ */
 class WatchSimulationTest {
     private static final int SEEDS = 200;
     private static final String[] KEYS = {"a", "ab", "b", "c"};
@@ -65,7 +68,7 @@ class WatchSimulationTest {
         log.removeIf(event -> bug == Bug.FORGETS && event.get("revision").equals(10L));
         List<Operation> operations = new ArrayList<>();
         for (int watcher = 0; watcher < 4; watcher++) {
-            // The first watch delivers everything, so that any error of another watch is detectable.
+            // Watcher 0 receives every event, so the checker can detect any error in another watch by comparison.
             String key = watcher == 0 ? "" : KEYS[random.nextInt(KEYS.length)].substring(0, 1);
             long from = watcher == 0 ? 2 : random.nextLong(0, 10);
             boolean broken = watcher == 3;

@@ -17,9 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Events are written as {@code key=value@revision}. The prefix {@code +} means IsCreate=true, {@code -} means
- * IsCreate=false, and {@code ~key@revision} is a delete. The suffix {@code <value} is the prev_kv. Bars separate
- * responses, and {@code !5} is a progress notification at revision 5.
+ * Tests the watch checker on hand-written histories. Events are written as {@code key=value@revision}. The prefix
+ * {@code +} means IsCreate=true, {@code -} means IsCreate=false, and {@code ~key@revision} is a delete. The suffix
+ * {@code <value} is the prev_kv. A {@code |} separates responses, and {@code !5} is a progress notification at revision
+ * 5.
  */
 class WatchTest {
     private static String event(String text) {
@@ -163,7 +164,7 @@ class WatchTest {
                 .containsExactly("is-create");
         assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | ~a@5 | !6") + later)))
                 .isEmpty();
-        // A watch of another key does not cover this key.
+        // A watch of key b cannot show whether key a was deleted in revisions 3 to 6.
         assertThat(anomalies(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2")
                         + watch(3, "ok", "\"key\":\"b\",\"from\":2", "b=1@3 | !6")
                         + later)))

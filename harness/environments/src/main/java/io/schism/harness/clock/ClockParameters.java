@@ -15,7 +15,10 @@ import java.time.Duration;
 record ClockParameters(LinearSkew wall, LinearSkew monotonic) {
     static final int BYTES = 48;
 
-    /** Returns the parameters for two skews that start at the given clock readings, in nanoseconds. */
+    /**
+     * Returns the parameters for skewing the wall and monotonic clocks, starting at the true clock readings
+     * {@code wallNow} and {@code monotonicNow}, in nanoseconds.
+     */
     static ClockParameters of(Skew wall, long wallNow, Skew monotonic, long monotonicNow) {
         return new ClockParameters(LinearSkew.of(wall, wallNow), LinearSkew.of(monotonic, monotonicNow));
     }

@@ -15,7 +15,8 @@ import java.util.function.BooleanSupplier;
 /** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
 public final class LocalProcess implements TargetProcess {
     /**
-     * How many polls, 1 ms apart, to wait for a stop. On a busy machine a thread must be scheduled before it can stop.
+     * The maximum number of polls, 1 ms apart, while waiting for the process to stop. The limit is high because a
+     * thread must be scheduled before it can stop, which takes time on a busy machine.
      */
     private static final int MAX_POLLS = 5_000;
 

@@ -32,9 +32,11 @@ final class SkewedProcess {
     private final long monotonicClockOffset;
 
     /**
-     * @param original the unpatched bytes of the whole range
-     * @param stubOffset the offset of the stub from the start of the range
-     * @param jumps the jump instruction for each function, keyed by the function's offset from the start of the range
+     * Creates a handle for a process whose vDSO is mapped at {@code range}.
+     *
+     * @param original the unpatched bytes of the whole vDSO mapping
+     * @param stubOffset the offset of the stub in the mapping
+     * @param jumps the jump instruction for each time function, keyed by the function's offset in the mapping
      */
     private SkewedProcess(
             TargetProcess process,

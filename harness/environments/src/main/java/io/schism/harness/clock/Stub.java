@@ -18,7 +18,7 @@ enum Stub {
     X86_64("x86_64.hex", "__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso_time") {
         @Override
         byte[] jump(long from, long to) {
-            // jmp rel32, relative to the end of the five-byte instruction.
+            // Encode "jmp rel32". The displacement is relative to the end of the five-byte instruction.
             return ByteBuffer.allocate(5)
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .put((byte) 0xe9)
@@ -29,7 +29,7 @@ enum Stub {
     AARCH64("aarch64.hex", "__kernel_clock_gettime", "__kernel_gettimeofday", "") {
         @Override
         byte[] jump(long from, long to) {
-            // b imm26, in units of four bytes.
+            // Encode the branch instruction "b imm26". The displacement is in units of four bytes.
             int distance = Math.toIntExact((to - from) >> 2);
             return ByteBuffer.allocate(4)
                     .order(ByteOrder.LITTLE_ENDIAN)

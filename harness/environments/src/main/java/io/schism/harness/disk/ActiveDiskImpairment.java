@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An active impairment, which fails or delays some disk operations and counts them. Thread-safe. */
+/** A disk fault in effect on one disk. It fails or delays some operations and counts the affected ones. Thread-safe. */
 abstract class ActiveDiskImpairment {
     /**
      * The interval at which a delayed operation checks whether its caller was killed. The caller cannot exit until the
@@ -48,7 +48,7 @@ abstract class ActiveDiskImpairment {
         SYNC,
         /** An fsync of a file other than a write-ahead log. */
         SYNC_STATE,
-        /** Changes a directory or the attributes of a file. */
+        /** A removal, a rename, or a change to a file's length or attributes. */
         CHANGE,
         /** Creates a file or directory, or preallocates space. */
         CREATE;

@@ -4,8 +4,8 @@ import io.schism.nemesis.target.Damage.Part;
 import java.util.List;
 
 /**
- * Patterns that identify a node's log and snapshot files, relative to its data directory, such as {@code glob:wal/*} or
- * {@code regex:wal/.+}. The first pattern that matches any file is used.
+ * Patterns that identify a node's write-ahead log and snapshot files, relative to its data directory, such as
+ * {@code glob:wal/*} or {@code regex:wal/.+}. In each list, only the first pattern that matches a file is used.
  */
 public record DataFiles(List<String> log, List<String> snapshots) {
     /** The value for systems that do not declare their data files. */

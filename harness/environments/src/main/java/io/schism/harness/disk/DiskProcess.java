@@ -63,9 +63,9 @@ final class DiskProcess implements AutoCloseable {
     }
 
     /**
-     * Sends a command and waits for the response.
+     * Sends a command to the {@link DiskServer} and waits for the response.
      *
-     * @return the number in the response
+     * @return the command's numeric result, such as an impairment ID or the number of bytes lost
      * @throws FaultException if the command failed
      */
     synchronized long execute(String line) {

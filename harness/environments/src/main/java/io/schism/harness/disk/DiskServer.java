@@ -41,8 +41,8 @@ public final class DiskServer {
     public static final String ALLOW_OTHER = "strangers";
 
     /**
-     * The interval at which Linux looks for dirty data to write back. Here it is also the age at which data is written
-     * back; Linux uses 30 s for that.
+     * The interval between simulated write-backs of dirty data, the same as in Linux. It is also the age at which dirty
+     * data is written back, whereas Linux waits until the data is 30 s old.
      */
     static final long WRITE_BACK_SECONDS = 5;
 
@@ -70,7 +70,7 @@ public final class DiskServer {
                 writeLine(out, server.handle(line));
             }
         } finally {
-            // Also runs when the harness has died and writing a response fails.
+            // Heal and unmount the disks even if writing a response failed because the harness has died.
             server.volumes.values().forEach(Volume::healAll);
             mounts.keySet().forEach(FuseMounts::detach);
         }

@@ -44,10 +44,9 @@ final class Volume {
     private final Map<Long, ActiveDiskImpairment> impairments = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
     /**
-     * Held shared by changes to single files and directories, and exclusively by power failures and write-back, which
-     * affect all files. No file may appear or disappear during a power failure or write-back. That could otherwise
-     * happen even to a dead node, because the kernel deletes some files shortly after the node that had them open was
-     * killed.
+     * Keeps files from appearing or disappearing during a power failure or write-back, which affect all files and hold
+     * the write lock. Changes to single files and directories hold the read lock. Even a dead node's disk can change,
+     * because the kernel deletes some files shortly after the node that had them open was killed.
      */
     private final ReadWriteLock volumeLock = new ReentrantReadWriteLock();
 
@@ -207,7 +206,10 @@ final class Volume {
         sync(handle, dataOnly, Operation.SYNC, caller);
     }
 
-    /** Syncs the file, presenting the call to impairments as {@link Operation#SYNC} or {@link Operation#SYNC_STATE}. */
+    /**
+     * Syncs the file. {@code operation} is how impairments classify the call: {@link Operation#SYNC} or
+     * {@link Operation#SYNC_STATE}.
+     */
     void sync(long handle, boolean dataOnly, Operation operation, Caller caller) throws IOException {
         OpenFile file = openFile(handle);
         admit(operation, caller);
@@ -321,7 +323,10 @@ final class Volume {
         }
     }
 
-    /** Drops a file's state when its last link is removed, because a new file may reuse the inode number. */
+    /**
+     * Drops a file's {@link Durability} when its last hard link is removed, because a new file may reuse the inode
+     * number.
+     */
     private void forgetIfLastLink(Path file) throws IOException {
         if (((Number) Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS)).intValue() == 1) {
             durabilities.remove(inode(file));

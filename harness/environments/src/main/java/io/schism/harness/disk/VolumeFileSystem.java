@@ -37,7 +37,7 @@ import ru.serce.jnrfuse.struct.Timespec;
  */
 public final class VolumeFileSystem extends FuseStubFS {
     private static final String ATTRIBUTES = "unix:mode,ino,nlink,uid,gid,size,lastAccessTime,lastModifiedTime,ctime";
-    /** The value on x86-64 and aarch64; {@code O_SYNC} includes this bit. */
+    /** The {@code O_DSYNC} flag of open(2) on x86-64 and aarch64. {@code O_SYNC} includes this bit. */
     private static final int O_DSYNC = 0x1000;
 
     /** All mode bits except setuid and setgid, which would let others run programs as the owner of this process. */
@@ -173,8 +173,9 @@ public final class VolumeFileSystem extends FuseStubFS {
     }
 
     /**
-     * Returns whether this file was deleted while open. libfuse renames such a file and deletes it on close, which the
-     * kernel reports with a delay. etcd fails to start if it finds one in a directory that it has just emptied.
+     * Returns whether the entry is a file that was deleted while open. libfuse renames such a file to
+     * {@code .fuse_hidden*} and deletes it on close, which the kernel reports with a delay. etcd fails to start if it
+     * finds such a file in a directory that it has just emptied.
      */
     private static boolean isDeletedWhileOpen(Path entry) {
         return entry.getFileName().toString().startsWith(".fuse_hidden");

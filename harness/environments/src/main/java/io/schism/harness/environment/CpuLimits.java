@@ -48,8 +48,8 @@ public final class CpuLimits implements CpuControl {
         long throttled(Node node);
 
         /**
-         * Returns the {@link #throttled} count as the baseline for a new limit, or empty if reading it is slow enough
-         * to delay the fault.
+         * Returns the {@link #throttled} count from which the effect of a new CPU limit is measured. Returns empty if
+         * reading the count is so slow that it would delay the fault.
          */
         default OptionalLong baselineThrottleCount(Node node) {
             return OptionalLong.of(throttled(node));

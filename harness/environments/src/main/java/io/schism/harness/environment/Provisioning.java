@@ -48,15 +48,15 @@ public interface Provisioning {
     void put(Node node, Path file, String directory, String name);
 
     /**
-     * Replaces the data of a dead node with the contents of one of its subdirectories.
+     * Replaces the data of a dead node with the contents of a subdirectory of its data directory.
      *
      * @return false if the subdirectory does not exist, in which case nothing is deleted
      */
     boolean replaceData(Node node, String directory);
 
     /**
-     * Prepares for restarting nodes with a different local binary. Returns why that is unsupported, with a hint, or
-     * empty if it is supported.
+     * Makes a local binary available for restarting nodes with it, for example by uploading it to the SSH hosts.
+     * Returns why the binary cannot be used, with a hint, or empty if it can.
      */
     Optional<String> binaryUnsupportedReason(String program);
 }

@@ -134,7 +134,7 @@ final class ContainerFactory {
      */
     Sidecar launchNode(Sidecar sidecar, String image, LaunchSpec launch, Runnable beforeStart) {
         String name = sidecar.node().name();
-        // Remove by name: a container that failed to start left no ID.
+        // Remove the previous container by name, because no ID is recorded for a container that failed to start.
         OneShotContainers.removeIfExists(client, "schism-" + options.run() + "-" + name);
         Bind dataMount = dataMount(sidecar.node());
         GenericContainer<?> node = container(image, name, beforeStart, command -> {
@@ -196,7 +196,10 @@ final class ContainerFactory {
         }
     }
 
-    /** Copies the file as bytes, which also works with a remote engine. The copy is owned by the node's user. */
+    /**
+     * Reads a local file into memory for copying into a container, which also works with a remote engine. The copy has
+     * mode 0600 and is owned by the node's user.
+     */
     private static Transferable ownerOnlyCopy(Path file) {
         try {
             return Transferable.of(Files.readAllBytes(file), OWNER_ONLY_MODE);

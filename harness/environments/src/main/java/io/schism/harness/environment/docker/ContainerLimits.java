@@ -152,7 +152,9 @@ final class ContainerLimits implements MemoryControl {
             });
         }
 
-        /** Returns empty, because reading the counter would delay the fault by up to a second. */
+        /**
+         * Returns empty, because reading the throttle count from the engine would delay the fault by up to a second.
+         */
         @Override
         public OptionalLong baselineThrottleCount(Node node) {
             return OptionalLong.empty();
@@ -209,7 +211,10 @@ final class ContainerLimits implements MemoryControl {
                     .getRunning());
         }
 
-        /** Returns 0 or 1, because the engine records only the container's last exit. */
+        /**
+         * Returns 1 if the container's last exit was an OOM kill, otherwise 0. The engine does not record earlier
+         * exits.
+         */
         @Override
         public long kills() {
             try {

@@ -42,8 +42,10 @@ final class ContainerProcesses implements ProcessControl {
     private final Map<Node, ReentrantLock> locks = new ConcurrentHashMap<>();
 
     /**
+     * Creates the process control for the nodes' containers.
+     *
      * @param recreateIfNeeded creates and starts a new container if the node needs one, and returns whether it did
-     * @param onStart called after every start
+     * @param onStart called after every start of a node
      */
     ContainerProcesses(
             DockerClient client,
@@ -273,7 +275,10 @@ final class ContainerProcesses implements ProcessControl {
                 withNodeLock(node, () -> freezer.thaw(container(node)));
             }
 
-            /** Takes the node's lock, so that a brief freeze by a clock fault is not reported. */
+            /**
+             * Returns whether the node is frozen. Takes the node's lock, so that a brief freeze by a clock fault is not
+             * reported.
+             */
             @Override
             public boolean frozen(Node node) {
                 boolean[] frozen = {false};

@@ -42,7 +42,9 @@ final class ContainerProvisioning implements Provisioning {
     private volatile @Nullable Launcher launcher;
 
     /**
-     * @param sidecars the sidecars of all nodes; this class inserts those of added nodes
+     * Creates the provisioning control of a Docker environment.
+     *
+     * @param sidecars the sidecar of each node; this class adds an entry for every node added during the run
      * @param beforeRemoval called before a node's container is removed
      */
     ContainerProvisioning(
@@ -95,8 +97,8 @@ final class ContainerProvisioning implements Provisioning {
     }
 
     /**
-     * Launches a node's container. Containers are created concurrently but started one at a time, because their startup
-     * times vary by more than the {@code interval} that must separate two starts.
+     * Launches a node's container, at least {@code interval} after the previous node's start. Containers are created
+     * concurrently but started one at a time, because their startup times vary by more than that interval.
      */
     private Sidecar launchNode(Sidecar sidecar, ContainerSpec spec, Duration interval) {
         try {

@@ -48,7 +48,7 @@ public final class DockerCleanup {
         this.client = engine.client();
     }
 
-    /** Converts the name of a run directory to the run's name in the engine. */
+    /** Converts the name of a run directory to the run name used in container names and labels. */
     public static String name(String directory) {
         return directory.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
     }

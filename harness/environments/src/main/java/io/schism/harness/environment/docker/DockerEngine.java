@@ -267,8 +267,8 @@ public final class DockerEngine {
         }
 
         /**
-         * Checks the address alone, without connecting. Returns why the engine is unusable, or empty if it may be
-         * usable.
+         * Checks a {@code DOCKER_HOST} address without connecting to it. Returns why the engine is unusable if the
+         * address is remote or malformed, otherwise empty.
          */
         static Optional<String> checkAddress(String address) {
             try {

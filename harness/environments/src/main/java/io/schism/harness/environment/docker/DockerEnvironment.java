@@ -125,7 +125,10 @@ public final class DockerEnvironment implements Environment {
         }
     }
 
-    /** Creates an environment with the given view of host processes, so that tests can simulate a remote engine. */
+    /**
+     * Creates an environment that accesses container processes through {@code host}. Tests use this to simulate a
+     * remote engine, whose processes are not visible on this machine.
+     */
     static DockerEnvironment create(
             DockerEngine engine, DockerOptions options, Optional<NodeDisks> disks, HostProcesses host) {
         EngineLimits limits = engine.limits();

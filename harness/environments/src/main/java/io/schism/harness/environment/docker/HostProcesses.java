@@ -27,7 +27,9 @@ final class HostProcesses implements AutoCloseable {
         this.visible = visible;
     }
 
-    /** Returns an instance for a local engine. */
+    /**
+     * Returns an instance that looks for container processes on this machine, for use with a local container engine.
+     */
     static HostProcesses ofThisMachine() {
         return new HostProcesses(true);
     }

@@ -121,8 +121,10 @@ final class Tracers {
         private final HostProcesses host;
 
         /**
+         * Creates a handle for PID 1 of a node's container.
+         *
          * @param sidecar identifies the container of the process
-         * @param pid the PID on the engine's host
+         * @param pid the PID of the same process on the container engine's host
          */
         TracedProcess(Sidecar sidecar, long pid, MachineShell shell, Freezer freezer, HostProcesses host) {
             super(shell, 1);

@@ -58,7 +58,10 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
         return cycle.stops.get();
     }
 
-    /** Returns the stop count even if enforcing an earlier limit has failed, because the new limit may work. */
+    /**
+     * Returns how often the node has been stopped for throttling. Unlike {@link #throttled}, does not throw if
+     * enforcing an earlier limit has failed, because the new limit may work.
+     */
     @Override
     public synchronized OptionalLong baselineThrottleCount(Node node) {
         return OptionalLong.of(cycle(node).stops.get());

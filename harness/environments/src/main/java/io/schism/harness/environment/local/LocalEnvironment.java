@@ -133,7 +133,8 @@ public final class LocalEnvironment implements Environment {
     }
 
     /**
-     * Creates an environment like {@link #create(LocalLayout)}, with clock restrictions and disks.
+     * Creates an environment like {@link #create(LocalLayout)}, optionally with per-node disks and with monotonic clock
+     * faults disabled.
      *
      * @param monotonicUnsupportedReason why the monotonic clock of the system under test must not be skewed, or empty
      * @param disks the nodes' disks, or empty; closed together with the environment

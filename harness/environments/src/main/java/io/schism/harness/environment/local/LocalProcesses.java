@@ -115,8 +115,8 @@ final class LocalProcesses implements ProcessControl {
     }
 
     /**
-     * Keeps the client port closed while the node is down. Rereads the state each time, because an exit notification
-     * may arrive after a restart.
+     * Keeps the proxy's client port for a node closed while the node is down. Rereads the process state each time,
+     * because an exit notification may arrive after a restart.
      */
     private void updateClientPort(Node node) {
         if (!closesPorts) {

@@ -57,7 +57,7 @@ final class NodeProcess {
         this.log = log;
     }
 
-    /** Returns the state of the process. Takes no lock, because callers may hold their own lock. */
+    /** Returns the state of the process. Not synchronized, because callers may hold other locks. */
     State state() {
         Process current = process;
         if (current == null || !current.isAlive()) {
@@ -158,7 +158,7 @@ final class NodeProcess {
             return;
         }
         paused = false;
-        // A node may be a wrapper script whose program exits later than the script.
+        // Wait for descendants too: the node may be a wrapper script that exits before the program it started.
         List<ProcessHandle> descendants =
                 process == null ? List.of() : process.descendants().toList();
         signal("TERM");
@@ -209,7 +209,7 @@ final class NodeProcess {
         return true;
     }
 
-    /** Resumes a throttled process for one run period, unless it is paused. */
+    /** Sends SIGCONT to a process that CPU throttling has stopped, unless {@link #pause} has also stopped it. */
     synchronized void runBriefly(Signals signals) {
         if (throttled && !paused) {
             send(signals, "CONT");

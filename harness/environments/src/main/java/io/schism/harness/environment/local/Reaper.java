@@ -32,15 +32,18 @@ final class Reaper implements AutoCloseable {
         }
     }
 
-    /** Registers a process and waits for the acknowledgement. The process must not exec the node's program earlier. */
+    /**
+     * Registers a process and waits for the reaper's acknowledgement. The process must not exec the node's program
+     * until this method returns.
+     */
     synchronized void watch(long pid) throws IOException {
         send("+ " + pid);
         expect(String.valueOf(pid));
     }
 
     /**
-     * Registers the parent cgroup of the nodes and waits for the acknowledgement. The cgroup must not be created
-     * earlier.
+     * Registers the parent cgroup of the nodes and waits for the reaper's acknowledgement. Call this before creating
+     * the cgroup.
      */
     synchronized void watchGroup(Path group) throws IOException {
         send("@ " + group);
@@ -59,7 +62,7 @@ final class Reaper implements AutoCloseable {
         try {
             send("- " + pid);
         } catch (IOException e) {
-            // The reaper has exited, so it cannot kill the wrong process.
+            // The reaper has already exited, so there is no risk that it kills a process that reuses the PID.
         }
     }
 

@@ -152,7 +152,9 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
         filter.close();
     }
 
-    /** An impairment applied through two mechanisms. */
+    /**
+     * An impairment in two parts: the packet filter or the shaper impairs the client links, and netem the peer links.
+     */
     private record CompositeImpairment(ActiveLinkImpairment first, ActiveLinkImpairment second)
             implements ActiveLinkImpairment {
         @Override

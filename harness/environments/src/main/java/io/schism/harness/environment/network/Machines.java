@@ -60,7 +60,7 @@ final class Machines {
      * A link, as seen from the machine that filters its packets.
      *
      * @param outgoing true to filter outgoing packets, false to filter incoming ones
-     * @param remote the remote end of the link, which may be the clients
+     * @param remote the node at the other end of the link, or {@link Node#CLIENTS}
      * @param address the address of the remote end
      */
     record LinkEnd(boolean outgoing, Node remote, String address) {}

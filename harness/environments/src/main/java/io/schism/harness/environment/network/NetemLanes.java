@@ -114,7 +114,7 @@ final class NetemLanes {
             return "packets";
         }
 
-        /** Throws {@link FaultException} if part of the impairment remains. The call can then be retried. */
+        /** Heals the impairment. Throws {@link FaultException} if part of it remains; the call can then be retried. */
         @Override
         public void close() {
             synchronized (NetemLanes.this) {

@@ -35,7 +35,10 @@ final class NetemRedirects {
     private final Map<Node, NetemBands> bands = new ConcurrentHashMap<>();
     private final Map<Node, Optional<String>> unsupportedReasons = new ConcurrentHashMap<>();
 
-    /** The addresses that have a band, in band order. Grows as nodes join. */
+    /**
+     * The peer addresses that have a band in the {@code prio} qdisc of {@link NetemBands}, in band order. Grows as
+     * nodes join.
+     */
     private final CopyOnWriteArrayList<String> bandAddresses = new CopyOnWriteArrayList<>();
 
     NetemRedirects(Machines machines) {
@@ -94,7 +97,7 @@ final class NetemRedirects {
         return bandAddresses.indexOf(address) + 2;
     }
 
-    /** One impairment on the sender's host. */
+    /** The part of an impairment that is applied on one sending host: its redirect rules and its netem qdiscs. */
     private final class Redirect implements AutoCloseable {
         private final String name = "schism" + nextId.incrementAndGet();
         private final Node sender;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the affected packets. The shaper starts on first use. If it dies, packets pass unimpaired. Thread-safe.
  */
 final class ShaperLinks {
-    /** Links to an unused address (RFC 5737), for probing whether rules can be created. */
+    /** Dummy links to an unused address (RFC 5737), used to test whether NFQUEUE rules can be created. */
     private static final List<LinkEnd> PROBE_LINKS =
             List.of(new LinkEnd(false, Node.CLIENTS, "192.0.2.1"), new LinkEnd(true, Node.CLIENTS, "192.0.2.1"));
 
@@ -89,7 +89,10 @@ final class ShaperLinks {
         }
     }
 
-    /** Starts the shaper unless it is already running. It exits with the shell, which holds its stdin. */
+    /**
+     * Starts a node's shaper unless it is already running. The shaper exits with the sidecar's shell, which holds its
+     * stdin open.
+     */
     private void start(Node node) {
         sidecars.run(
                 node,
@@ -129,7 +132,10 @@ final class ShaperLinks {
                 node -> heal(node, id, chain));
     }
 
-    /** Removes the rules first, because that heals the link even if the shaper has died. */
+    /**
+     * Heals an impairment on one node. Removes the firewall rules before notifying the shaper, because that heals the
+     * link even if the shaper has died.
+     */
     private void heal(Node node, int id, String chain) {
         sidecars.run(node, support().rules.remove(chain));
         sidecars.run(

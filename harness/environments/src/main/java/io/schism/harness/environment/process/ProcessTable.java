@@ -47,9 +47,9 @@ public interface ProcessTable {
         }
 
         /**
-         * Returns {@code main} if all threads are in that state, otherwise the state of one that is not. The kernel
-         * reports the main thread's state for the process, but a signal stops or kills threads one at a time, and the
-         * last thread of an exiting process still holds its ports and files.
+         * Returns the main thread's state letter, {@code main}, if all threads are in that state, otherwise the state
+         * of a thread that is not. The kernel reports the main thread's state for the process, but a signal stops or
+         * kills threads one at a time, and the last thread of an exiting process still holds its ports and files.
          */
         private static char ofAllThreads(Path process, char main) {
             try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {

@@ -11,7 +11,10 @@ import java.util.TreeMap;
  * Defines the image of Schism itself. It runs nodes as processes inside its own container, which needs no privileges.
  */
 final class HarnessImage {
-    /** Programs used by the reaper, the launcher script, the disks and docs/nightly/kubernetes.yaml. */
+    /**
+     * The command-line tools to include in the image. The reaper, the launcher script, the FUSE disks and
+     * {@code docs/nightly/kubernetes.yaml} need them.
+     */
     private static final List<String> TOOLS =
             List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps");
 

@@ -192,7 +192,10 @@ public final class ImageSpec {
         return "classes-" + Integer.toHexString(directory.toString().hashCode());
     }
 
-    /** Returns 12 hex digits of a SHA-256 hash over the given files, directories and named contents. */
+    /**
+     * Returns 12 hex digits of a SHA-256 hash over the files at or under {@code paths} and the in-memory
+     * {@code inlineFiles}.
+     */
     static String digest(List<Path> paths, Map<String, byte[]> inlineFiles) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

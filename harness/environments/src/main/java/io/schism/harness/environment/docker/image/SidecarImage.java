@@ -31,7 +31,7 @@ final class SidecarImage {
     private static final Pattern LIBRARY = Pattern.compile("(jnr-ffi|jffi|asm|jnr-a64asm|jnr-x86asm)-\\w.*\\.jar");
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");
 
-    /** The command that runs the shaper. The heap is sized for ten packets per millisecond. */
+    /** The command that runs the {@link Shaper}. Its JVM heap is sized for traffic of ten packets per millisecond. */
     static final String SHAPER = ImageSpec.RUNTIME
             + "/bin/java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "
             + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES

@@ -45,8 +45,8 @@ final class CgroupFreezer implements FreezeControl {
     }
 
     /**
-     * Freezes the group and returns whether that succeeded in time. Repeats the request, because in cgroup v1 a newly
-     * started process needs another one.
+     * Freezes the cgroup and returns whether it froze within the timeout. Repeats the freeze request, because in cgroup
+     * v1 a process that has just started may miss an earlier request.
      */
     private static boolean frozen(ControlGroup group) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

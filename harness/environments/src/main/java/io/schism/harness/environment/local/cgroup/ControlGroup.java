@@ -97,7 +97,7 @@ interface ControlGroup {
             return exists(controller.fileInV1());
         }
 
-        /** Does nothing: every group has the controller of its hierarchy. */
+        /** Does nothing, because in cgroup v1 every group automatically has the controllers of its hierarchy. */
         @Override
         public void enableForChildren(Set<Controller> controllers) {}
 

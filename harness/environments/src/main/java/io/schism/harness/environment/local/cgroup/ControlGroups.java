@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cgroups of one run: in each required hierarchy, one group for the run with a child group per node. Create them
  * before the nodes start, add each node's process before it execs the program, and close them after the nodes have
- * stopped. Support can be queried at any time. If cgroups are unavailable, faults fail and all other methods do
- * nothing. Thread-safe.
+ * stopped. {@link #unsupportedReasons} can be called at any time. If cgroups are unavailable, the faults that need them
+ * fail, and the methods that manage groups do nothing. Thread-safe.
  */
 public final class ControlGroups implements AutoCloseable {
     /** The controls that need cgroups. A run that uses none of them creates no groups. */
@@ -60,7 +60,10 @@ public final class ControlGroups implements AutoCloseable {
         return new ControlGroups(kernel, Hierarchy.ofThisMachine(kernel), name);
     }
 
-    /** Probes the machine once, lazily: probing takes time, and most runs do not need it. */
+    /**
+     * Returns which cgroup controllers are usable. Probes on first use, because probing takes time and most runs do not
+     * need cgroups.
+     */
     private synchronized ControllerProbe probe() {
         ControllerProbe cached = probe;
         if (cached == null) {

@@ -57,7 +57,7 @@ final class ControllerProbe {
         return probe;
     }
 
-    /** Returns the distinct groups of the run. */
+    /** Returns the run's cgroups. A group that serves several controllers is listed once. */
     List<RunGroup> groups() {
         return groups.values().stream().distinct().toList();
     }

@@ -9,10 +9,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxied TCP connection: the initiator (near), the target (far), and one pipe per direction. The proxy connects to
- * the target only when both links would let a handshake through. Until then the initiator gets no response, as if its
- * SYN were lost, although the kernel has accepted the connection. If the target refuses, the initiator is reset and
- * none of its bytes have been forwarded. Confined to the event loop.
+ * A proxied TCP connection: a socket to the initiator ({@code near}), a socket to the target ({@code far}), and one
+ * {@link Pipe} per direction. The proxy connects to the target only when the links in both directions would let a
+ * handshake through. Until then the initiator gets no response, as if its SYN were lost, although the kernel has
+ * accepted the connection. If the target refuses, the initiator is reset and none of its bytes have been forwarded.
+ * Confined to the event loop.
  */
 final class Connection {
     private final EventLoop loop;
@@ -47,7 +48,10 @@ final class Connection {
         dial();
     }
 
-    /** Returns the number of bytes queued on the link. A pending connection attempt counts as one SYN. */
+    /**
+     * Returns how many bytes this connection has queued on the link. A pending connection attempt adds the size of a
+     * SYN.
+     */
     long pendingOn(LinkState link) {
         if (inbound == null) {
             return LinkState.SYN_BYTES + (link == route.forward() ? outbound.queuedBytes() : 0);
@@ -67,7 +71,7 @@ final class Connection {
         }
     }
 
-    /** Reschedules pending work after a delay on the link has been healed. */
+    /** Reschedules the connection attempt and the queued data after a delay impairment on the link has been healed. */
     void reschedule(LinkState link) {
         dialAt = null;
         if (link == route.forward()) {

@@ -184,7 +184,7 @@ final class EventLoop implements AutoCloseable {
         completeCalls();
     }
 
-    /** Completes the pending calls, after releasing any sockets that their tasks closed. */
+    /** Wakes the threads waiting in {@link #call}, after releasing any sockets that their tasks closed. */
     private void completeCalls() {
         if (closePending) {
             closePending = false;

@@ -183,7 +183,10 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /** A proxied peer port. {@code targetPort} is the port on which the node itself listens. */
     private record PeerPort(Node node, ListeningPort port, int targetPort) {}
 
-    /** Opens and closes the proxy's ports to mirror the nodes' ports. Reschedules itself on the loop. */
+    /**
+     * Opens or closes each proxy port, depending on whether its node is listening on the real port behind it.
+     * Reschedules itself on the event loop.
+     */
     private void pollListeners(Sockets sockets) {
         for (PeerPort peer : peerPorts) {
             // A partitioned node must not refuse connections, because a refusal is a response.
@@ -232,8 +235,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         ClientPort port = clientPorts.get(node);
         if (port != null) {
             loop.callUnlessClosed(() -> {
-                // A process starts before it listens. If pollListeners() is active, it opens the port once the node
-                // listens.
+                // A running node may not be listening yet. If there are peer ports, pollListeners() is active and opens
+                // the client port once the node listens.
                 if (!reachable || peerPorts.isEmpty()) {
                     port.reachable(reachable);
                 }

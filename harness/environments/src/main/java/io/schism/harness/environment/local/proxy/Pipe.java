@@ -263,7 +263,10 @@ final class Pipe {
         });
     }
 
-    /** Makes queued chunks due earlier after a delay is healed, as far as the remaining delays allow. */
+    /**
+     * Moves up the delivery of queued chunks after a delay impairment is healed, so that none waits longer than the
+     * delay that remains on the link.
+     */
     void reschedule() {
         long latest = System.nanoTime() + link.lagNanos();
         for (Chunk chunk : queue) {
