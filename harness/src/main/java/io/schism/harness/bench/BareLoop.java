@@ -107,7 +107,10 @@ final class BareLoop implements SystemBenchmark.Driver {
         }
     }
 
-    /** Mimics the register workload: half of a key's processes read, the rest issue two compare-and-sets per write. */
+    /**
+     * Mimics the register workload: half of a key's processes read, and the rest issue compare-and-sets and writes in a
+     * ratio of 2:1.
+     */
     static final class RegisterCaller implements Caller {
         private static final int VALUES = 5;
 

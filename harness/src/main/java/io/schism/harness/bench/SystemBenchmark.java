@@ -126,8 +126,8 @@ public final class SystemBenchmark implements AutoCloseable {
     }
 
     /**
-     * Returns the largest node count for which the client processes divide evenly among keys, each of which is shared
-     * by up to two processes per node.
+     * Returns the largest node count, up to {@code maxNodes}, at which the client processes divide evenly among the
+     * keys. The register workload assigns up to twice as many processes to each key as there are nodes.
      */
     static int nodesFor(int processes, int maxNodes) {
         int nodes = maxNodes;

@@ -22,7 +22,7 @@ final class Tally {
     private long sliceStart;
     private long cpuStart;
 
-    /** Starts a slice. */
+    /** Starts a time slice. */
     void begin() {
         responded.reset();
         cpuStart = cpuTime();

@@ -81,7 +81,7 @@ public record KnownBug(
             }
         }
 
-        /** Describes the counts and the median time. */
+        /** Describes how many runs reproduced the bug, and the median time to do so. */
         public String describe() {
             return reproductions + " of " + runs + " runs invalid" + (reproductions == 0 ? "" : ", " + seconds + " s");
         }

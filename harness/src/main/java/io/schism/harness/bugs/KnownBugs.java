@@ -290,7 +290,10 @@ public final class KnownBugs {
                     .control("--system ratis --set read=logged " + LEASE_FAULTS)
                     .suspected(4));
 
-    /** A race that is too rare for {@code schism bugs} to reproduce, but that occurs in long runs. */
+    /**
+     * An etcd race that omits prev_kv from a new watch's first events. It is too rare for {@code schism bugs} to
+     * reproduce, but occurs in long runs.
+     */
     private static final Recognizable MISSING_PREV_KV = new Recognizable(
             "etcd-first-event-lacks-previous-value",
             Signature.of(Symptom.FIRST_EVENTS_LACK_PREV_KV, "etcd", Map.of()).seenIn("3.5", "3.6", "3.7"),

@@ -111,7 +111,8 @@ public final class Recognition {
         if (result == null || result.verdict() != Verdict.INVALID) {
             return Optional.empty();
         }
-        // Local reads may return anything during a fault, so the first violation need not have a recognizable cause.
+        // A read from a node's local state may return anything during a fault, so for that symptom the reported
+        // violation need not have a recognizable cause.
         if (signature.symptom() != Symptom.LOCAL_READ
                 && violations(run, result).noneMatch(signature.symptom()::resembles)) {
             return Optional.empty();
@@ -157,8 +158,9 @@ public final class Recognition {
     }
 
     /**
-     * Reruns a checker to examine the violations that it counted but did not list. A checker lists only the first few
-     * of each kind, and another bug must not hide among the rest.
+     * Returns why the violations that a checker counted but did not list cannot all be attributed to the bug; empty if
+     * they can. A checker lists only the first few of each kind, so it is rerun to ensure that no other bug hides among
+     * the rest.
      */
     private Optional<String> missingInHidden(Symptom symptom, CheckResult part) {
         if (showsAll(part)) {
@@ -180,8 +182,9 @@ public final class Recognition {
     }
 
     /**
-     * Rechecks the history without the reads that the bug can make stale. A linearizability check stops at the first
-     * violation, so a later violation could have another cause.
+     * Returns why a linearizability violation cannot be attributed to the bug; empty if it can. The checker stops at
+     * the first violation, and a later one could have another cause, so the history is rechecked without the reads that
+     * the bug can make stale.
      */
     private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part) {
         Optional<String> missing = symptom == Symptom.LOCAL_READ ? Optional.empty() : missingInEach(symptom, part);

@@ -58,7 +58,8 @@ record Signature(
         String fix = fixed.stream()
                 .filter(each -> each.startsWith(series))
                 .findFirst()
-                // A newer series has the fix, and an older one never got it.
+                // If no fix is listed for this release series, compare with the newest fix: newer series include it,
+                // and older ones never got it.
                 .orElse(fixed.get(fixed.size() - 1));
         return Version.parse(version).compareTo(Version.parse(fix)) < 0;
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * details, never the text of a message.
  */
 enum Symptom {
-    /** A node serves a read from its local state, because the settings ask for that. */
+    /** A node serves a stale read from its local state, because the run's settings enable local reads. */
     LOCAL_READ(Rule.LOCAL_READ),
     /** A leader that has been replaced serves a read. */
     STALE_LEADER_READ(Rule.STALE_LEADER),
@@ -44,7 +44,7 @@ enum Symptom {
     /** The first events of a new watch have no prev_kv. */
     FIRST_EVENTS_LACK_PREV_KV(null);
 
-    /** No lock workload uses a shorter lease. */
+    /** The shortest lease TTL that any lock workload uses, in nanoseconds. */
     private static final long LOCK_TTL = TimeUnit.SECONDS.toNanos(2);
 
     /** The maximum replication lag of a healthy follower. */
@@ -53,7 +53,10 @@ enum Symptom {
     /** The period after an election in which the new leader may be to blame for an expired lease. */
     private static final long TAKEOVER = TimeUnit.SECONDS.toNanos(2);
 
-    /** The race that drops prev_kv hits about one watch in thousands, so more cases in a run have another cause. */
+    /**
+     * The maximum number of violations per run that are attributed to etcd's prev_kv race. The race hits about one
+     * watch in thousands, so more violations have another cause.
+     */
     private static final int MAX_RACES = 2;
 
     private final @Nullable Rule rule;
@@ -106,7 +109,8 @@ enum Symptom {
             List<RecordedCall> writes = RecordedCall.of(run.history()).stream()
                     .filter(call -> !call.invocation().f().equals("read") && end(call) > healed - REPLICATION_LAG)
                     .toList();
-            // Keep the reads after the last fault, unless they closely follow a write: they reveal lost writes.
+            // Reads after the last fault has healed can reveal lost writes, so they count as affected only if they
+            // overlap or closely follow a write.
             return read -> start(read) <= healed
                     || writes.stream()
                             .anyMatch(write -> start(write) < end(read)
@@ -174,8 +178,8 @@ enum Symptom {
     }
 
     /**
-     * Returns why the old leader cannot have revoked the lease; empty if it can have. The old leader revokes only
-     * leases that it knows, and only when they have expired by its own clock.
+     * Returns why the lease's early end cannot be attributed to the old leader; empty if it can. The old leader revokes
+     * only leases that it knows, and only when they have expired by its own clock.
      */
     private Optional<String> revokedByOldLeader(Violation violation, Cause cause) {
         RunRecord run = violation.run();

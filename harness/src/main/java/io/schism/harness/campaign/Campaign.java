@@ -58,9 +58,9 @@ public final class Campaign {
             "12s");
 
     private static final int MAX_CANARY_ATTEMPTS = 4;
-    /** The assumed duration of a run until one has finished. */
+    /** The estimated duration of a run, used until the campaign has a completed run to measure. */
     private static final Duration DEFAULT_RUN_DURATION = Duration.ofSeconds(45);
-    /** The budget divided by this number is reserved for shrinking, once there is a new kind of failure. */
+    /** Once there is a new kind of failure, {@code budget / SHRINK_BUDGET_DIVISOR} is reserved for shrinking. */
     private static final int SHRINK_BUDGET_DIVISOR = 4;
     /** The minimum time needed to reproduce a failure and try a smaller plan. */
     private static final Duration MIN_SHRINK_TIME = Duration.ofMinutes(3);
@@ -96,8 +96,8 @@ public final class Campaign {
     private volatile Optional<Shrink> shrinking = Optional.empty();
 
     /**
-     * Creates a campaign, or resumes the one in {@code folder}. If that campaign used a different matrix, the new one
-     * gets a sibling directory.
+     * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign used a different matrix,
+     * the new one gets a sibling directory.
      *
      * @param schism the command that starts Schism, without a subcommand
      * @param campaignDirectory the directory of the day's first campaign
@@ -165,7 +165,8 @@ public final class Campaign {
         Duration recorded = this.campaignDirectory.runs().stream()
                 .map(CampaignRun::duration)
                 .reduce(Duration.ZERO, Duration::plus);
-        // A killed campaign may not have stored its latest elapsed time.
+        // The stored elapsed time may be out of date if the campaign was killed, so use at least the total duration of
+        // its runs.
         this.spentBefore = CampaignShard.read(this.campaignDirectory.path())
                 .map(CampaignShard::spent)
                 .filter(spent -> spent.compareTo(recorded) > 0)
@@ -396,7 +397,7 @@ public final class Campaign {
                 directory == null || number == 0 ? Explanation.NONE : Recognition.of(RunStore.open(directory)));
     }
 
-    /** Returns the planned faults that were verified. */
+    /** Returns the planned faults that were verified to have taken effect during the run. */
     private static List<String> verifiedFaults(PlannedRun planned, Path directory) {
         Set<String> verified = RunStore.open(directory).readFaults().stream()
                 .filter(FaultWindow::verified)
@@ -468,7 +469,9 @@ public final class Campaign {
         return spent.compareTo(budget) > 0 ? Duration.ZERO : budget.minus(spent);
     }
 
-    /** Returns whether the budget covers a run of average duration plus {@code after}. */
+    /**
+     * Returns whether the remaining budget covers a run of average duration and still leaves the time {@code after}.
+     */
     private boolean hasTimeForRun(Duration after) {
         return !stopped && left().compareTo(averageRunDuration().plus(after)) >= 0;
     }

@@ -127,7 +127,9 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
         return targets;
     }
 
-    /** Validates each field separately, so that an error names the right line. */
+    /**
+     * Validates each field of a matrix entry separately, so that an error names the field's line in the matrix file.
+     */
     private static void check(Entry entry, String pointer, MatrixFile file, boolean probe) {
         SystemType type = Systems.named(entry.system());
         new TreeMap<>(entry.set()).forEach((name, value) -> {

@@ -15,7 +15,7 @@ import java.util.List;
  * @param failures how often the failing run reproduced the bug
  */
 record KnownBugSnippet(String name, Setup reproduction, Setup control, Count failures) {
-    /** Returns the source code, with placeholders for the explanation and the duration. */
+    /** Returns the entry's source code, with placeholders for the bug's explanation and the time to reproduce it. */
     String toJava() {
         String faults = String.join(
                 ", ",

@@ -126,8 +126,8 @@ record Matrix(
         }
 
         /**
-         * Returns whether querying this target's version and faults could execute a program that the entry names.
-         * Settings count, because they can hold paths.
+         * Returns whether querying this target's version and faults could execute a program that the entry names. Any
+         * {@code set} value might name one, because it can be a path.
          */
         boolean mayNameExecutables() {
             return version.isPresent() || !hosts.isEmpty() || !set.isEmpty();
@@ -260,7 +260,9 @@ record Matrix(
         return new Matrix(targets, workloads, faults, limits, accept, from);
     }
 
-    /** Describes the named targets, workloads and faults that no run has tested; empty if there are none. */
+    /**
+     * Describes the targets, workloads and faults that the matrix lists but no run has tested; empty if there are none.
+     */
     String untested(List<CampaignTarget> all, List<CampaignRun> runs) {
         List<String> missing = new ArrayList<>();
         if (!targets.isEmpty()) {

@@ -72,7 +72,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
                             cause != null ? String.valueOf(cause.getMessage()) : expectedFormat(pointer(e)));
         } catch (JsonProcessingException e) {
             JsonLocation location = e.getLocation();
-            // The message quotes the file over several lines, which are indented.
+            // The YAML parser's message quotes the file in indented lines. Drop those lines.
             String reason = e.getOriginalMessage()
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith(" "))
@@ -84,7 +84,10 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         }
     }
 
-    /** Returns {@code first} or its first sibling directory that is unused or holds a campaign of this matrix. */
+    /**
+     * Returns the directory for a campaign with this matrix. Tries {@code first} and then its numbered siblings, until
+     * one has no runs or holds a campaign with the same matrix.
+     */
     static CampaignDirectory directory(CampaignDirectory first, Matrix matrix) {
         CampaignDirectory directory = first;
         for (int number = 2; !isUsableFor(directory, matrix); number++) {

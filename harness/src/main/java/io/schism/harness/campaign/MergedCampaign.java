@@ -140,8 +140,8 @@ public final class MergedCampaign {
     }
 
     /**
-     * Relocates a run into the merged campaign. A canary run gets the name of its shard, because every shard must
-     * detect the canary's bug itself.
+     * Relocates a run into the merged campaign. A canary run is labeled with the name of its shard, because each shard
+     * must prove with its own canary run that it can detect a known bug.
      */
     private static CampaignRun relocate(CampaignRun run, String part) {
         Path directory = Path.of(run.directory()).normalize();

@@ -34,8 +34,9 @@ final class RunChooser {
 
     /**
      * The faults of the first runs on each target: repeated leader loss, loss of all nodes, and restarts that force
-     * clients to fail over. Each set runs with {@link #GENERAL} or with each of its fallback workloads. Of 30 servers
-     * with a seeded bug, those that passed a run with random faults failed under the first two sets.
+     * clients to fail over. Each set runs with the {@link #GENERAL} workload, or else with each of the
+     * {@link #FALLBACK_WORKLOADS}. In an experiment with 30 servers that had a seeded bug, the first two sets detected
+     * the bugs that a run with random faults missed.
      */
     private static final List<List<String>> INITIAL_FAULT_SETS = List.of(
             List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
@@ -72,7 +73,8 @@ final class RunChooser {
     }
 
     /**
-     * Returns a run that covers the least recently covered pairs, on the target with the fewest runs for its weight.
+     * Returns the next run. It uses the target with the fewest runs relative to its weight, and covers the
+     * workload-fault and fault-family pairs that were covered least recently.
      */
     PlannedRun next() {
         Random random = new Random(seed + totalRuns * 0x9E3779B97F4A7C15L);

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
 public final class RunProcess {
     /**
-     * The timeout is generous, because on a busy machine a 20 s run takes up to two minutes with setup, recovery and
-     * checking.
+     * The timeout of one child process. It is generous, because on a busy machine a 20 s run takes up to two minutes
+     * with setup, recovery and checking.
      */
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
 
@@ -67,7 +67,7 @@ public final class RunProcess {
             Objects.requireNonNull(at, "at");
         }
 
-        /** Returns the process, or empty if it has exited. A process that started later has only reused the PID. */
+        /** Returns the child process, or empty if it has exited. Ignores a newer process that has reused the PID. */
         Optional<ProcessHandle> process() {
             return ProcessHandle.of(pid)
                     .filter(process -> process.info()
@@ -118,7 +118,10 @@ public final class RunProcess {
         }
     }
 
-    /** Marks the last outcome as stored, so that no later Schism process adopts it. */
+    /**
+     * Records that the caller has stored the last run's outcome, so that a later Schism process does not return that
+     * outcome again.
+     */
     public void recorded() {
         try {
             Files.deleteIfExists(markerFile());
@@ -223,8 +226,8 @@ public final class RunProcess {
     }
 
     /**
-     * Stops the current run, which still checks its partial history. Signals the process only after a grace period,
-     * because Ctrl-C in a terminal has already reached it.
+     * Stops the current run, which still checks its partial history. Signals the child process only after a grace
+     * period, because the child may already have received Ctrl-C from the terminal.
      */
     public void stop() {
         ProcessHandle process = running;

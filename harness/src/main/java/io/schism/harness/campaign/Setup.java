@@ -78,7 +78,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return new Setup(faults, options, others);
     }
 
-    /** Returns whether the system accepts another number of nodes. */
+    /** Returns whether the node count can be changed, which is not the case for a system that starts its own nodes. */
     boolean resizable() {
         return Systems.all().stream()
                 .noneMatch(type -> type.name().equals(options.get("system")) && type.startsOwnNodes());

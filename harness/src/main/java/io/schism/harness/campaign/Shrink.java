@@ -48,7 +48,7 @@ public final class Shrink {
     private static final String CONTROL_HINT = "Use --control KEY=VALUE to name a setting that avoids the bug.";
     /** The maximum number of runs used to estimate the initial failure rate. */
     private static final int INITIAL_TRIALS = 6;
-    /** The maximum number of runs with only the faults that were active during the violation. */
+    /** The maximum number of runs that test whether the faults active during the violation suffice to reproduce it. */
     private static final int ACTIVE_FAULT_TRIALS = 3;
     /** The period after healing in which a fault still counts as active, because its effect may be delayed. */
     private static final Duration EFFECT_DELAY = Duration.ofSeconds(1);
@@ -116,7 +116,7 @@ public final class Shrink {
         this.check = new FailureCheck(directory.resolve("tries.jsonl"));
     }
 
-    /** Returns the planned faults that were verified. */
+    /** Returns the planned faults that were verified to have taken effect during the run. */
     private static List<PlannedFault> verifiedFaults(RunDirectory run) {
         Set<Long> verifiedIds = new HashSet<>();
         run.readFaults().stream()
@@ -236,7 +236,8 @@ public final class Shrink {
             int nodes = original.number(Setup.NODES);
             int clients = original.number(Setup.CONCURRENCY);
             if (nodes > MIN_NODES && original.resizable()) {
-                // Keep the clients per node constant, because workloads need a multiple of the node count.
+                // Keep the clients per node constant, because workloads need the client count to be a multiple of the
+                // node count.
                 adoptIfFailing(
                         smallest.with(Setup.NODES, Integer.toString(MIN_NODES))
                                 .with(Setup.CONCURRENCY, Integer.toString(Math.max(1, clients / nodes) * MIN_NODES)),
@@ -313,8 +314,8 @@ public final class Shrink {
                     + CONTROL_HINT;
         }
         try {
-            // If the control run failed as often as the shrunk run, this many control runs would all pass with a
-            // probability of at most 5%.
+            // Require enough passing control runs that, if the control setup failed as often as the shrunk run, they
+            // would all pass with a probability of at most 5%.
             long requiredRuns = Math.round(
                     Math.ceil(Math.log(FailureCheck.FALSE_ACCEPT_RATE) / Math.log(1 - check.rate(smallest))));
             for (long i = 0; i < requiredRuns; i++) {

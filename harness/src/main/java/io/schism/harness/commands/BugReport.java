@@ -36,7 +36,10 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
         return enough && control.isValid();
     }
 
-    /** Returns whether a definite verdict differs from the expected one. Unknown verdicts never count. */
+    /**
+     * Returns whether the reproduction or the control run was valid where invalid was expected, or the reverse. Unknown
+     * verdicts are never unexpected.
+     */
     boolean unexpected() {
         boolean missed = bug.expected() != Expected.SUSPECTED
                 && reproductions() == 0

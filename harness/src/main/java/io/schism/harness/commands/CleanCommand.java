@@ -122,7 +122,9 @@ final class CleanCommand extends Subcommand {
         return lines;
     }
 
-    /** Returns whether this run is selected. Ignores case, because container names are lowercase. */
+    /**
+     * Returns whether {@code --run} names this run or is absent. Ignores case, because container names are lowercase.
+     */
     private boolean isSelected(@Nullable Path name) {
         return run.map(runName -> runName.equalsIgnoreCase(String.valueOf(name)))
                 .orElse(true);

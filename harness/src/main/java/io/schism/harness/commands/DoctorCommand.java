@@ -79,7 +79,8 @@ final class DoctorCommand extends Subcommand {
             }
             out.flush();
         }
-        // This machine may lack optional features; a named host is either usable or not.
+        // A failed check of a named SSH host is an error. A failed check of this machine is not, because it may concern
+        // an optional feature.
         boolean usable = hosts.isEmpty() || machine.stream().allMatch(DoctorCheck::passed);
         return (usable ? ExitCode.VALID : ExitCode.HARNESS).number();
     }

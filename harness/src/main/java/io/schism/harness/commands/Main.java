@@ -34,8 +34,8 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The entry point of {@code schism}. Each subcommand is registered here, returns the number of an {@link ExitCode}, and
- * throws {@link UsageException} for usage errors that the parser cannot detect.
+ * The entry point of {@code schism}. Each subcommand is registered here, returns the numeric value of an
+ * {@link ExitCode}, and throws {@link UsageException} for usage errors that the parser cannot detect.
  */
 @Command(
         name = "schism",
@@ -98,12 +98,13 @@ public final class Main implements Runnable {
         } catch (RuntimeException | Error e) {
             reportCrash(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
         } finally {
-            // An uncaught error would make the JVM exit with 1, which means invalid.
+            // Always exit explicitly. An uncaught error would make the JVM exit with 1, the exit code of an invalid
+            // verdict.
             System.exit(exit);
         }
     }
 
-    /** Returns the command line with all subcommands. Tests replace its writers. */
+    /** Returns the command-line parser with all subcommands. Tests replace its output writers. */
     static CommandLine commandLine() {
         return commandLine(name -> true);
     }

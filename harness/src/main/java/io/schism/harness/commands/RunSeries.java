@@ -54,8 +54,8 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
      * @param commandLine the command line, starting with {@code ./schism}
      * @param seeded whether the user gave a seed; the first run uses it, and each further run increments it
      * @param check validates a configuration and throws {@link IllegalArgumentException} to reject it
-     * @return the number of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run was
-     *     invalid
+     * @return the numeric value of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run
+     *     was invalid
      */
     int execute(RunOptions options, List<String> commandLine, boolean seeded, Consumer<RunConfiguration> check) {
         try {

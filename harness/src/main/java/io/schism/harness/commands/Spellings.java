@@ -9,8 +9,8 @@ import picocli.CommandLine;
 
 /**
  * A command-line parser that also accepts {@linkplain Aliases aliases} and conventions of other tools. Arguments are
- * translated before they are parsed, so subcommands and the command line recorded with a run see only the current
- * spellings.
+ * translated before they are parsed, so subcommands and the command line recorded with a run see only the canonical
+ * names.
  */
 final class Spellings extends CommandLine {
     private static final String TIME_LIMIT = "--time-limit";
@@ -50,7 +50,10 @@ final class Spellings extends CommandLine {
         return super.parseArgs(tokens.toArray(String[]::new));
     }
 
-    /** Returns the value that the word at this index gives to the option, or an empty string. */
+    /**
+     * Returns the option's value if the argument at this index holds it, as in {@code --option VALUE} or
+     * {@code --option=VALUE}; otherwise an empty string.
+     */
     private static String valueOf(String option, List<String> arguments, int index) {
         boolean inline = arguments.get(index).startsWith(option + "=");
         int start = inline ? index : index - 1;

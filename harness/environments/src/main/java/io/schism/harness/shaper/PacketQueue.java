@@ -11,8 +11,9 @@ import jnr.ffi.Runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A netfilter queue (NFQUEUE), plus a raw socket for sending duplicates, which the queue cannot do. Both mark packets
- * so that no rule queues them again. Only one thread may take packets; any thread may accept or send them.
+ * A netfilter queue (NFQUEUE), plus a raw socket for sending duplicate packets, which the queue cannot do. Accepted
+ * packets and duplicates get a firewall mark, so that no firewall rule queues them again. Only one thread may take
+ * packets; any thread may accept or send them.
  */
 final class PacketQueue {
     private static final int MAX_QUEUED_PACKETS = 16_384;
@@ -145,7 +146,10 @@ final class PacketQueue {
         return LastError.getLastError(Runtime.getRuntime(calls));
     }
 
-    /** The libc functions used here. A negative result means failure. Public because jnr-ffi implements it. */
+    /**
+     * The libc functions for the queue's sockets. A negative result means failure. Public so that the jnr-ffi library
+     * can implement this interface.
+     */
     public interface SystemCalls {
         int socket(int domain, int type, int protocol);
 

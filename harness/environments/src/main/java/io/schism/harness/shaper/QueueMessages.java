@@ -38,7 +38,10 @@ final class QueueMessages {
                 CONFIGURE, REQUEST_AND_ACKNOWLEDGE, queue, attribute(1, 4).put(BIND));
     }
 
-    /** Encodes a request for whole packets, which duplication and corruption need. */
+    /**
+     * Encodes a request that makes the kernel deliver the full content of each packet, which duplication and corruption
+     * need.
+     */
     static byte[] copyWhole(int queue) {
         return message(
                 CONFIGURE,

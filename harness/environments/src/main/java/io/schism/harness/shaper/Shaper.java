@@ -85,7 +85,8 @@ public final class Shaper {
                 }
             }
         } catch (IOException e) {
-            // Unrecoverable. The packet counts stop rising, which reveals that the fault has no effect.
+            // Unrecoverable. The counts of affected packets stop rising, which tells the harness that the fault has no
+            // effect.
             throw new IllegalStateException("lost the packet queue", e);
         }
     }

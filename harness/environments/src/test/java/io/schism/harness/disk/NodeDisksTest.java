@@ -78,8 +78,8 @@ final class NodeDisksTest {
     }
 
     /**
-     * Retries, because the disk writes dirty data back every five seconds and a power failure just after that loses
-     * nothing.
+     * Asserts that a power failure loses unsynced writes. Retries if nothing was lost, which happens just after the
+     * disk's five-second writeback of dirty data.
      */
     private static void assertLosesUnsyncedWrites(NodeDisks disks, Path file) throws IOException {
         long lost;

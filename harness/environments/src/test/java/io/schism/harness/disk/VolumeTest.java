@@ -106,7 +106,10 @@ final class VolumeTest {
         assertThat(root.resolve("b")).isEmptyFile();
     }
 
-    /** The kernel deletes some files shortly after the node that had them open was killed. */
+    /**
+     * Deletes can race with a power failure, because the kernel deletes some files shortly after the node that had them
+     * open was killed.
+     */
     @Test
     void losesPowerDuringConcurrentCreatesAndDeletes() throws Exception {
         AtomicBoolean done = new AtomicBoolean();

@@ -6,7 +6,8 @@ import java.util.function.Consumer;
 /**
  * The parameters of a simulated cluster. Create one with {@link #etcd}, {@link #ratis} or {@link #paper}, and adjust it
  * with the {@code with…} methods, which return a modified copy. The defaults are a one-way latency of 0.25 ms, a mean
- * disk write time of 1.5 ms, no clock drift and, except for Ratis, identical logs.
+ * disk write time of 1.5 ms and no clock drift. Except for Ratis, all followers have identical logs when the leader
+ * fails.
  */
 public final class ClusterModel {
     /** The largest cluster size for which a set of nodes fits into the bits of an int. */
@@ -94,8 +95,8 @@ public final class ClusterModel {
     }
 
     /**
-     * Returns a model of Apache Ratis with pre-vote and client load. Followers time out after between two heartbeat
-     * intervals and {@code electionTimeout}.
+     * Returns a model of Apache Ratis with pre-vote and client load. A follower's timeout is random, with two heartbeat
+     * intervals as the minimum and {@code electionTimeout} as the maximum.
      */
     public static ClusterModel ratis(int nodes, Duration heartbeat, Duration electionTimeout) {
         return new ClusterModel(Protocol.RATIS, nodes, heartbeat, heartbeat.multipliedBy(2), electionTimeout)

@@ -99,7 +99,9 @@ final class EtcdNode extends SimulatedNode {
         return true;
     }
 
-    /** Always false: in etcd, only ticks and responses wait for the disk. */
+    /**
+     * Always false: etcd handles incoming messages during a disk write. Only its ticks and responses wait for the disk.
+     */
     @Override
     boolean waitsForDisk() {
         return false;

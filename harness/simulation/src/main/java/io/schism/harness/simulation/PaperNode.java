@@ -101,7 +101,7 @@ class PaperNode extends SimulatedNode {
 
     @Override
     void onElectionLost() {
-        // The candidate waits for its election timeout.
+        // Nothing to do: a candidate that has lost waits for its next election timeout.
     }
 
     @Override

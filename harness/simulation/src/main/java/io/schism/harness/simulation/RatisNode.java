@@ -105,7 +105,10 @@ final class RatisNode extends SimulatedNode {
                 && simulation.now() - lastHeardLeader < toRealTime(model.minTimeout);
     }
 
-    /** Also gives up once every running peer has responded, because a dead peer refuses the connection immediately. */
+    /**
+     * Returns whether this candidate has lost the election round. A Ratis candidate does not wait for dead peers, which
+     * refuse the connection immediately, so it also gives up once every running peer has responded.
+     */
     @Override
     boolean cannotWin() {
         for (int other = 0; other < model.nodes; other++) {

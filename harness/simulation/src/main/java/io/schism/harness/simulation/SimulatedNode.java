@@ -245,7 +245,7 @@ abstract class SimulatedNode {
         scheduleHeartbeat(term);
     }
 
-    /** Appends one entry and sends it. */
+    /** Appends one entry to the leader's log and sends it to the followers. */
     private void write() {
         lastIndex++;
         lastTerm = term;

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Failover times measured by repeatedly killing the leader of a local three-member etcd 3.4.23 cluster, without
- * pre-vote, on an idle machine, along with their simulation. No parameter is fitted. All times are in milliseconds.
+ * Measured failover times of one etcd configuration, for comparison with the simulation. They were measured by
+ * repeatedly killing the leader of a local three-member etcd 3.4.23 cluster, without pre-vote, on an idle machine. No
+ * simulation parameter is fitted to them. All times are in milliseconds.
  *
  * @param roundTrip the round-trip time added between members, on top of a baseline of 0.3 ms
  * @param trials the number of leaders killed

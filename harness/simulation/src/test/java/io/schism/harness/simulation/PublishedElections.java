@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 
 /**
  * Times without a leader, read from the plots in Ongaro's dissertation ("Consensus: Bridging Theory and Practice",
- * 2014, chapter 9), along with their simulation.
+ * 2014, chapter 9), along with the simulated times.
  *
  * @param name the label of the curve, such as its election timeout
  * @param published the published time in milliseconds at each of the {@link #PERCENTILES}

@@ -116,7 +116,8 @@ class SimulationTest {
     }
 
     /**
-     * Failover needs four sequential disk writes: the candidate's vote, a voter's vote, and two entries on a follower.
+     * Failover needs four sequential disk writes: the candidate's vote, a voter's vote, and, on a follower, the new
+     * leader's first entry and then the first client write.
      */
     @ParameterizedTest
     @EnumSource

@@ -190,7 +190,7 @@ interface CheckOutput {
         return names;
     }
 
-    /** Returns the sorted names that a result and its parts list under this key of their details. */
+    /** Returns the sorted names stored under {@code key} in the details of a result and, recursively, of its parts. */
     private static Set<String> listed(CheckResult result, String key) {
         Set<String> names = new TreeSet<>();
         Object value = result.details().get(key);

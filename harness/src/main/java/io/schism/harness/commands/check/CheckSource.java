@@ -74,7 +74,7 @@ interface CheckSource {
     /** Reads the history of each run in the source; there is at least one. */
     List<RecordedHistory> read() throws IOException;
 
-    /** Returns findings that were recorded with the history and are not part of it. */
+    /** Returns notes that were recorded alongside the history, such as uncaught exceptions in the nodes' logs. */
     default List<String> notes() {
         return List.of();
     }
@@ -88,9 +88,9 @@ interface CheckSource {
     Optional<Checker> defaultChecker(CheckerOptions checkerOptions);
 
     /**
-     * Adapts the checker that the user selected to this source.
+     * Returns the checker that the user selected, with any adjustments that this source needs.
      *
-     * @param name the name that the user gave
+     * @param name the model or workload name that the user gave
      */
     default Checker adapt(String name, Checker checker) {
         return checker;

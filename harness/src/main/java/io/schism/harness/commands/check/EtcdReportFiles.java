@@ -96,7 +96,9 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
         return file.toAbsolutePath().normalize().toString().replaceFirst("(/client-[^/]*)?/[^/]*$", "");
     }
 
-    /** Rejects a single client's files, because they lack the writes of the other clients. */
+    /**
+     * Rejects a path that holds only one client's part of a report, because that part lacks the other clients' writes.
+     */
     private static void rejectPartialReport(Path path, List<Path> files) throws IOException {
         Path client = files.get(0).toAbsolutePath().normalize().getParent();
         Path report = client == null ? null : client.getParent();

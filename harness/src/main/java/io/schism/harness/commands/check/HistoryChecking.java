@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * assumption. If the history does not fit an assumption, the verdict is unknown. Single use; not thread-safe.
  */
 final class HistoryChecking {
-    /** The strongest model that needs no real-time order. */
+    /** The strongest consistency model that needs no real-time order. */
     private static final String SESSION_SERIALIZABLE = "strong-session-serializable";
 
     private final CheckSource source;
@@ -104,7 +104,10 @@ final class HistoryChecking {
         return result;
     }
 
-    /** Returns the model's name. A workload can share its name with a model that has other operations. */
+    /**
+     * Returns the name of the model that was checked. With {@code --workload} this is the checker's name, because the
+     * workload's name may also denote an unrelated model.
+     */
     private String modelOf(CheckResult result) {
         return request.workload() != null ? result.checker() : requireNonNull(name);
     }
@@ -158,7 +161,10 @@ final class HistoryChecking {
         return requireNonNull(worst);
     }
 
-    /** Returns the invalid result, or unknown if the violation may be an artifact of an assumed model or option. */
+    /**
+     * Returns the given invalid result, or an unknown result if the violation may be an artifact of an assumed model or
+     * option.
+     */
     private CheckResult confirmed(CheckResult invalid, boolean guessed) {
         if (!recorded.realTime() && needsRealTime()) {
             return CheckResult.unknown(
@@ -185,7 +191,9 @@ final class HistoryChecking {
                         .anyMatch(model -> model.matches("strict-.*|strong-(?!session).*|linearizable|PL-SS"));
     }
 
-    /** Names an option that was not given and would make the history valid. */
+    /**
+     * Returns a hint about a command-line option that was not given but would make the history valid, if there is one.
+     */
     private Optional<String> missingOption(CheckResult invalid) {
         if (invalid.details().get("anomalies") instanceof Map<?, ?> found
                 && found.keySet().equals(Set.of("negative-balance"))) {

@@ -68,15 +68,16 @@ final class HistoryTranslator {
     }
 
     /**
-     * Splits Kafka transactions into operations. All polls of a transaction are merged into one. That poll, or else the
-     * first send, keeps the transaction's process; every other send gets a new process.
+     * Splits Kafka transactions into operations. All polls of a transaction are merged into one poll, which keeps the
+     * transaction's process number. If there is no poll, the first send keeps it. Every other send gets a new process
+     * number.
      */
     private static final class KafkaTransactions {
         private final History history;
         private int free;
 
         /**
-         * The first new process number that each transaction's sends use, by the index of the transaction's invocation.
+         * Maps the index of a transaction's invocation to the first of the new process numbers allocated to its sends.
          */
         private final Map<Integer, Integer> extraProcesses = new HashMap<>();
 
@@ -135,7 +136,7 @@ final class HistoryTranslator {
                 next = free(index, messages.size());
             }
             for (List<?> message : messages) {
-                // Poll results are maps, whose keys are always strings.
+                // Convert the key to a string, so that it matches the keys of poll results, which are always strings.
                 into.add(with(operation, next, SEND, List.of(String.valueOf(message.get(1)), message.get(2))));
                 next = next == operation.process() ? free(index, messages.size()) : next + 1;
             }

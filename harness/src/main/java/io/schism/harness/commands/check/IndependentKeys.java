@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Guards a checker against {@code jepsen.independent} tuples. If reads are invoked with {@code [key nil]}, transactions
- * with {@code [key transaction]}, or compare-and-set with {@code [key [old new]]}, the checker would compare values of
- * different keys, so the verdict is unknown.
+ * Wraps a checker and returns an unknown verdict if the history's values are {@code jepsen.independent} tuples, because
+ * the checker would compare values of different keys. Such a history invokes reads with {@code [key nil]}, transactions
+ * with {@code [key transaction]}, or compare-and-set with {@code [key [old new]]}.
  *
  * @param checker checks the history if its values contain no keys
  */
@@ -48,7 +48,7 @@ record IndependentKeys(Checker checker) implements Checker {
         };
     }
 
-    /** Returns the first operation whose value definitely contains a key. */
+    /** Returns the first operation whose value is definitely a {@code jepsen.independent} tuple of key and value. */
     static Optional<Operation> keyed(History history) {
         // Rely on compare-and-set only if there are no reads: the first element of its value may be a version, not a
         // key.

@@ -67,7 +67,7 @@ final class ModelFit {
                 + (names.size() > MAX_SHOWN ? ", …" : "");
     }
 
-    /** Describes a history for which no model could be guessed. */
+    /** Returns the message that explains why no model could be inferred from the history. */
     static String noModel(History history) {
         SortedSet<String> names = names(history);
         return names.isEmpty()

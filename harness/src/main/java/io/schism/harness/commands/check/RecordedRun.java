@@ -100,8 +100,8 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
     }
 
     /**
-     * Returns the run's workload, preferring a system-specific one. A system that is not registered came from
-     * {@code --plugin} or a JUnit test, and used the workloads for user-defined systems.
+     * Returns the run's workload, preferring a system-specific one of the same name. An unregistered system must have
+     * come from {@code --plugin} or a JUnit test, so the workloads for user-defined systems are searched instead.
      */
     private static Optional<SessionWorkload> workload(RunInfo info) {
         List<SessionWorkload> systemWorkloads = Systems.names().contains(info.system())

@@ -59,7 +59,10 @@ public final class Interrupts implements AutoCloseable {
         }
     }
 
-    /** Returns the enclosing handler. Checks all signals, because a background process has no SIGINT handler. */
+    /**
+     * Returns the handler that this one is nested in, if any. Searches the previous handlers of all signals, because a
+     * background process has no SIGINT handler.
+     */
     private Optional<Interrupts> enclosing() {
         for (Object outer : previousHandlers) {
             if (outer != null

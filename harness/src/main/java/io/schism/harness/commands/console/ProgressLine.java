@@ -72,7 +72,8 @@ public final class ProgressLine implements AutoCloseable {
         String text = status.get();
         if (rewrites) {
             erase();
-            // The terminal shows a clipped line's last character in the last column, so end the line with a space.
+            // With wrapping off, a terminal shows the last character of an overlong line in its last column. Make that
+            // character a space.
             SafeWriter.printTrusted(out, NO_WRAP + SafeWriter.escape(text) + " " + WRAP);
             shown = true;
         } else {

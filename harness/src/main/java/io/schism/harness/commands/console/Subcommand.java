@@ -7,8 +7,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * Base class of all commands: provides {@code --help} and the output writers. {@link #call} returns the number of an
- * {@link ExitCode}.
+ * Base class of all commands: provides {@code --help} and the output writers. {@link #call} returns the numeric value
+ * of an {@link ExitCode}.
  */
 @Command(mixinStandardHelpOptions = true, usageHelpWidth = 110)
 public abstract class Subcommand implements Callable<Integer> {

@@ -65,7 +65,8 @@ final class ElectionSteps {
     }
 
     /**
-     * Simulates a newly started cluster until the limit or, if it is null, five election timeouts after the last fault.
+     * Simulates a newly started cluster for the duration {@code limit}. If {@code limit} is null, the simulation ends
+     * five election timeouts after the last fault.
      */
     static ElectionSteps of(ClusterModel model, long seed, List<ScriptedFault> script, @Nullable Duration limit) {
         return new ElectionSteps(model, seed, script, limit);
@@ -149,7 +150,7 @@ final class ElectionSteps {
         return "n" + (node + 1);
     }
 
-    /** The template's view model. */
+    /** The view model of the HTML page's template. */
     private record Model(String conditions, Drawing cluster, List<Row> rows) {}
 
     /** The view model of the cluster diagram. */

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Derives from the logs of {@code --from-logs} the longest pause that the cluster must tolerate, and summarizes the
- * logs for the user.
+ * Summarizes the cluster logs given to {@code schism tune --from-logs}, and derives from them the longest pause that
+ * the cluster must tolerate.
  */
 record LogSummary(ClusterLogs logs) {
     private static final int MAX_LISTED = 5;
@@ -84,8 +84,8 @@ record LogSummary(ClusterLogs logs) {
     }
 
     /**
-     * Returns why no timeouts can be approved on the basis of these logs; empty if every logged election has a known
-     * cause.
+     * Returns why {@code schism tune} cannot approve any timeout setting: the logs contain elections that no logged
+     * pause explains. Empty if every logged election has a known cause.
      */
     Optional<String> objection() {
         List<Election> unexplained = logs.elections(Cause.UNEXPLAINED);

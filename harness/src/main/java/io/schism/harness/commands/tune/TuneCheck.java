@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * {@code schism tune --check}: measures one setting (a heartbeat interval and an election timeout) and reports the
  * verdict.
  *
- * @param machine a note about the test machine, or empty
+ * @param machine a note for the user: a warning that this machine is busy, or the measured latencies of the SSH hosts;
+ *     may be empty
  */
 record TuneCheck(Check check, Way way, Duration budget, long seed, Path directory, String machine) {
     private static final int MAX_FAILOVERS = 60;

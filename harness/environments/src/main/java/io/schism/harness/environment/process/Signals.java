@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Sends signals through one long-lived shell. Forking a process per signal would use more CPU than the node that is
- * being throttled. Thread-safe; the signal has been sent when the call returns.
+ * Sends signals to processes through one long-lived shell. CPU throttling stops and resumes a node so often that
+ * forking a process per signal would use more CPU than the node itself. Thread-safe; the signal has been sent when the
+ * call returns.
  */
 public final class Signals implements AutoCloseable {
     private static final String TO_GROUP =

@@ -73,7 +73,10 @@ public final class SocketQuery {
         return message.array();
     }
 
-    /** The libc functions used here. A negative result means failure. Public because jnr-ffi implements it. */
+    /**
+     * The libc functions for querying sockets. A negative result means failure. Public so that the jnr-ffi library can
+     * implement this interface.
+     */
     public interface SystemCalls {
         int socket(int domain, int type, int protocol);
 

@@ -30,7 +30,7 @@ final class MachineFacts {
         return facts.getOrDefault(name, List.of());
     }
 
-    /** Returns the host's own address on the SSH connection. */
+    /** Returns the IP address of the host's end of the SSH connection. */
     String address() {
         return String.join("", values("address"));
     }
@@ -45,7 +45,7 @@ final class MachineFacts {
         return values("taken").stream().findFirst();
     }
 
-    /** Returns the dead run that left resources on the host, or an empty list if the host is clean. */
+    /** Returns the name of the earlier run that left resources on the host, or an empty list if the host is clean. */
     List<String> leftovers() {
         return values("left");
     }

@@ -20,8 +20,8 @@ final class PortCheck {
     private PortCheck() {}
 
     /**
-     * Returns, for each host, a message for every source that cannot reach its ports. The list is empty if all ports
-     * are reachable.
+     * Returns, for each host, a message for every machine (this one or another host) that cannot reach the host's
+     * ports. A host's list is empty if all its ports are reachable.
      */
     static Map<String, List<String>> problems(SshMachines machines, List<SshMachine> hosts) {
         Map<String, List<String>> problems = new ConcurrentHashMap<>();
@@ -30,7 +30,7 @@ final class PortCheck {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(target.address(), SshMachine.CLIENT_PORT), TIMEOUT_SECONDS * 1000);
             } catch (ConnectException refused) {
-                // The host itself responded.
+                // A refused connection comes from the host itself, so no firewall blocks the port.
             } catch (IOException e) {
                 messages.add("clients on this machine cannot reach " + target.address() + ":" + SshMachine.CLIENT_PORT
                         + " (" + e.getMessage() + "); open that port in the firewall");

@@ -23,7 +23,7 @@ final class SshCgroups {
     private final Map<Node, SshMachine> machines = new TreeMap<>();
     private final Map<Node, ControlGroups> groups = new TreeMap<>();
 
-    /** Creates the manager. The cgroups themselves are created later, by {@link #make}. */
+    /** Prepares to manage the cgroups of a run on the given hosts. {@link #make} creates the cgroups later. */
     SshCgroups(List<SshMachine> all, String run) {
         for (SshMachine machine : all) {
             machines.put(machine.node(), machine);
@@ -218,7 +218,7 @@ final class SshCgroups {
             return run("child_groups", group).lines().map(Path::of).toList();
         }
 
-        /** Does nothing if the process has already exited. */
+        /** Kills the process with SIGKILL. Does nothing if the process has already exited. */
         @Override
         public void kill(long pid) {
             try {

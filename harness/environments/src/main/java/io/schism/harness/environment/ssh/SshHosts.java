@@ -11,9 +11,9 @@ public final class SshHosts {
     private SshHosts() {}
 
     /**
-     * Checks whether each host can run a node, without changing the host. Returns one result per usable host and one
-     * per problem, so that each message ends with its suggested command, if any. Ports are probed only between
-     * otherwise usable hosts.
+     * Checks whether each host can run a node, without changing the host. Returns one passed check per usable host and
+     * one failed check per problem. Problems are not joined, because a message may end with a command to paste. Ports
+     * are probed only between otherwise usable hosts.
      */
     public static List<DoctorCheck> check(List<String> hosts) {
         return check(SshClient.ofThisMachine(), hosts);

@@ -69,8 +69,8 @@ final class SshMachine implements Machine, AutoCloseable {
     }
 
     /**
-     * Acquires the host for a run by starting the reaper, a process that removes the leftovers of dead runs now, and
-     * cleans up this run if the harness's heartbeats stop.
+     * Acquires the host for a run by starting the reaper. The reaper process first removes the resources that earlier
+     * runs left on the host, and later cleans up this run if the harness's heartbeats stop.
      *
      * @throws EnvironmentException if the reaper does not start
      */

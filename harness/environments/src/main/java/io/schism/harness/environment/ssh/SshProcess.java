@@ -39,7 +39,10 @@ final class SshProcess extends ShellProcess {
         }
     }
 
-    /** Derives the offset from the host's uptime. Accurate to about 10 ms, if the host has never been suspended. */
+    /**
+     * Returns how many nanoseconds the host's monotonic clock is ahead of the harness's, based on the host's uptime.
+     * Accurate to about 10 ms, if the host has never been suspended.
+     */
     @Override
     public long monotonicClockOffset() throws IOException {
         long before = System.nanoTime();

@@ -33,7 +33,10 @@ final class SshProcesses implements ProcessControl {
 
     private volatile @Nullable Launcher launcher;
 
-    /** Creates the control. {@code initialConfigs} holds the configurations of the initial nodes. */
+    /**
+     * Creates the process control for the SSH hosts. {@code initialConfigs} describes the nodes that the cluster starts
+     * with.
+     */
     SshProcesses(
             Function<Node, SshMachine> machines,
             Function<Node, NodeConfig> nodeConfigs,

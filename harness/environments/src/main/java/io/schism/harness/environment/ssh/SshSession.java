@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class SshSession extends ProgramSession {
     private static final String READY = "--schism-shell-is-ready";
     /**
-     * Switches to root. The login shell, whatever it is, only starts bash. sudo runs once and non-interactively, so
-     * that a password prompt never consumes commands.
+     * The shell command that makes a session root. It runs in bash, so it works with any login shell. It calls sudo
+     * once and non-interactively, so that a password prompt never reads later commands as the password.
      */
     private static final String BECOME_ROOT = "exec 2>&1; connection=${1:-$SSH_CONNECTION}; [ \"$(id -u)\" = 0 ]"
             + " || exec sudo -n bash --norc --noprofile -s \"$SSH_CONNECTION\"\n";
@@ -103,7 +103,7 @@ final class SshSession extends ProgramSession {
     }
 
     /**
-     * Runs the session's last command with the file as its stdin, and closes the session.
+     * Runs a command with the file as its stdin, and then closes the session.
      *
      * @throws FaultException if the command fails
      */
@@ -126,7 +126,7 @@ final class SshSession extends ProgramSession {
         }
     }
 
-    /** Runs the session's last command and copies its output to the stream as it arrives. */
+    /** Runs a command and copies its output to the stream as it arrives. The session can run no further commands. */
     void follow(String command, OutputStream file) {
         sink = file;
         send(command + "\n");

@@ -123,13 +123,13 @@ final class EtcdClusterTest {
         Link link = new Link(leader, follower);
 
         try (ActiveLinkImpairment partition = environment.network().impair(new LinkImpairment.Drop(), List.of(link));
-                // A zero delay is harmless and counts the bytes that pass.
+                // A zero delay does not affect the link, but lets the test count the bytes that pass.
                 ActiveLinkImpairment tap = environment
                         .network()
                         .impair(new LinkImpairment.Delay(Duration.ZERO, Duration.ZERO, 0), List.of(link.reversed()))) {
             Await.until("bytes held towards the follower", () -> partition.affected() > 0);
             Await.until("bytes passing towards the leader", () -> tap.affected() > 0);
-            // Without heartbeats the follower starts an election; either winner is fine.
+            // Without heartbeats the follower starts an election. The test accepts any node as the leader afterwards.
             Await.until(
                     "a working leader",
                     () -> etcd.leader(environment, SECOND)

@@ -136,8 +136,9 @@ final class LimitedNodesTest {
 
     @Test
     void oomKillsOnlyTargetNode() {
-        // The node's memory use grows steadily, so every limit is soon exceeded. Otherwise the limit could settle at
-        // the node's peak use, because the kernel takes seconds to reject a limit.
+        // The node's memory use grows steadily, so it soon exceeds any limit. The kernel takes seconds to reject a
+        // limit below current use, so with bounded use the accepted limit could end up at the node's peak and never
+        // cause an OOM kill.
         startCluster(ScriptedSystem.shell("y=.; while [ ${#y} -lt 65536 ]; do y=$y$y; done;"
                 + " x=; while :; do x=$x$y; [ ${#x} -lt 60000000 ] || x=; done"));
 

@@ -93,7 +93,8 @@ final class LocalEnvironmentTest {
             long start = System.nanoTime();
             long throttledBefore = tight.throttled();
             Await.until("ten more throttled periods", () -> tight.throttled() > throttledBefore + 10);
-            // The node runs for 5% of the time, plus scheduling delays on a busy machine.
+            // The two limits multiply, so the node runs for 5% of the time. The bound allows for scheduling delays on a
+            // busy machine.
             assertThat(cpuTime(processes).minus(before).toNanos()).isLessThan((System.nanoTime() - start) / 2);
             assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
             processes.pause(N1);
@@ -213,7 +214,8 @@ final class LocalEnvironmentTest {
             environment.close();
         }
         assertThat(ProcessHandle.current().children()).isEmpty();
-        // The JVM keeps a few process reaper and compiler threads. A leak would add at least 20.
+        // The JVM keeps a few process reaper and compiler threads. A leak in each of the 20 clusters would add at least
+        // 20 threads or file descriptors.
         assertThat(entries(Path.of("/proc/self/fd"))).isLessThan(descriptors + 20);
         assertThat(entries(Path.of("/proc/self/task"))).isLessThan(threads + 20);
     }

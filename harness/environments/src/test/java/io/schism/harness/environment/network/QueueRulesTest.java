@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Compares the generated commands as text, because not every kernel supports both nftables and legacy iptables. */
+/**
+ * Tests the generated firewall commands as text instead of running them, because not every kernel supports both
+ * nftables and legacy iptables.
+ */
 class QueueRulesTest {
     private static final List<LinkEnd> ENDS =
             List.of(new LinkEnd(false, Node.CLIENTS, "10.0.0.2"), new LinkEnd(true, Node.CLIENTS, "10.0.0.1"));

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests logins against a real sshd. */
 @Timeout(300)
 final class LoginTest {
-    /** Creates two users whose login shell accepts only plain words. The second user needs a password for sudo. */
+    /**
+     * A script that creates two users whose login shell rejects commands with shell syntax. The second user needs a
+     * password for sudo.
+     */
     private static final String USERS = """
             cd /run
             printf '#!/bin/bash\\n[[ $2 == *[^a-z\\ -]* ]] && exit 9\\nexec $2\\n' >shell

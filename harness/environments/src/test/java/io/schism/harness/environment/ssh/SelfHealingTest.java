@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class SelfHealingTest {
     private static final List<String> MACHINES = List.of("m1", "m2");
-    /** Longer than the reaper's heartbeat timeout. */
+    /** How long a test watches the hosts. Longer than the heartbeat timeout after which a host's reaper cleans up. */
     private static final long OBSERVATION_NANOS = 12_000_000_000L;
 
     @TempDir

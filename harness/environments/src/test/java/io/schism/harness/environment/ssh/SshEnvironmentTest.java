@@ -170,8 +170,8 @@ final class SshEnvironmentTest {
     }
 
     /**
-     * Without the offset between the host's and the harness's monotonic clocks, a drift would start with a jump of
-     * days.
+     * Clock drift is computed on the host's monotonic clock. Without that clock's offset from the harness's clock, a
+     * drift fault would start with a clock jump of days.
      */
     @Test
     void measuresMonotonicOffsetOfHostWithLongerUptime() throws IOException {

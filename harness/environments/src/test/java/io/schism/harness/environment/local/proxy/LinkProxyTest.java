@@ -237,7 +237,7 @@ final class LinkProxyTest {
                 write(client, String.valueOf((char) ('a' + i)));
             }
             assertThat(read(server, 26)).isEqualTo("abcdefghijklmnopqrstuvwxyz");
-            // This lower bound holds on any machine: 60 - 50 + 60 ms.
+            // The two delays add up to at least 70 ms on any machine: 60 ms minus 50 ms of jitter, plus 60 ms.
             assertThat(System.nanoTime() - start)
                     .isGreaterThanOrEqualTo(Duration.ofMillis(70).toNanos());
             assertThat(slow.affected()).isEqualTo(26);
@@ -275,7 +275,8 @@ final class LinkProxyTest {
             two.client().getOutputStream().write(bytes);
             assertThat(one.server().getInputStream().readNBytes(bytes.length)).hasSize(bytes.length);
             assertThat(two.server().getInputStream().readNBytes(bytes.length)).hasSize(bytes.length);
-            // 100,000 bytes at 500,000 bytes/s, minus one 10 ms burst at each end.
+            // Sending 100,000 bytes at 500,000 bytes/s takes 200 ms, minus a 10 ms burst at the start and another at
+            // the end.
             assertThat(System.nanoTime() - start)
                     .isGreaterThanOrEqualTo(Duration.ofMillis(180).toNanos());
             assertThat(narrow.affected()).isEqualTo(100_000);
