@@ -133,7 +133,8 @@ final class CustomFaults {
     }
 
     /**
-     * Returns the partition variants that cut links between nodes. The harness cannot partition user-defined clients.
+     * Returns the partition variants that cut only links between nodes, because the harness cannot cut a user-defined
+     * client's connections.
      */
     private static List<String> nodePartitions() {
         return FaultCatalog.standard().family("partition").variants().stream()

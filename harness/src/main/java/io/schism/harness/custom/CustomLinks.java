@@ -67,8 +67,8 @@ final class CustomLinks implements NetworkControl {
     }
 
     /**
-     * Releases the links and removes each released link from {@code cutLinks}, so that a retry continues with the links
-     * that failed.
+     * Releases one cut of each link, which heals the link if no other partition cuts it. Removes each released link
+     * from {@code cutLinks}, so that a retry covers only the links that failed to heal.
      */
     private synchronized void release(List<Link> cutLinks) {
         List<FaultException> failures = new ArrayList<>();

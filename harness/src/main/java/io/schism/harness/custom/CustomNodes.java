@@ -57,7 +57,7 @@ final class CustomNodes implements Environment, ProcessControl {
         this.network = new CustomLinks(cluster);
     }
 
-    /** A call into user code. An exception means that the fault failed. */
+    /** A call into user code that injects or heals a fault. An exception means that the attempt failed. */
     interface Step {
         void run() throws Exception;
     }

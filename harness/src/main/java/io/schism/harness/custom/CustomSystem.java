@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster that starts its own nodes and therefore provides its own environment. */
+/**
+ * A system under test whose user-defined {@link Cluster} starts its own nodes, and therefore also provides the
+ * environment.
+ */
 record CustomSystem(String name, Cluster cluster, CustomNodes nodes) implements ClusterSystem {
     /** Creates the system. If {@code alreadyRunning} is true, the cluster is neither started nor stopped. */
     CustomSystem(String name, Cluster cluster, boolean alreadyRunning) {

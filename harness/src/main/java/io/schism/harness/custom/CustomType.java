@@ -40,7 +40,10 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
                         .toList();
     }
 
-    /** Returns only the first workload, because the user's client may not support the other workloads' operations. */
+    /**
+     * Limits nightly campaigns to the first workload, because the user's client may not support the other workloads'
+     * operations.
+     */
     @Override
     public List<SessionWorkload> nightlyWorkloads() {
         return workloads.subList(0, 1);

@@ -63,7 +63,10 @@ final class ProcessSystem implements ClusterSystem {
         return ProcessNode.of(site, joining.contains(site.node()));
     }
 
-    /** Checks the node's health. Also passes the environment to the cluster, as this is the first call of a run. */
+    /**
+     * Checks the node's health. Also attaches the environment to the {@link ProcessCluster}, because the health check
+     * is a run's first call to this system.
+     */
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
         cluster.attach(environment);

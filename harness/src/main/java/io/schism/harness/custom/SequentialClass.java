@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses a plain Java class as a sequential specification. Each state is an instance that is never mutated once
- * published; the next state is built by replaying all changes on a new instance.
+ * Uses a plain Java class as the sequential specification for linearizability checking. Each model state holds its own
+ * instance of the class and never changes. The next state is built by replaying all state-changing calls on a new
+ * instance.
  */
 final class SequentialClass implements Model {
     private static final Set<Class<?>> PARAMETER_TYPES = Set.of(long.class, int.class, boolean.class, String.class);
@@ -77,7 +78,7 @@ final class SequentialClass implements Model {
         }
     }
 
-    /** Returns the operations, sorted by name. */
+    /** Returns the public methods that serve as the specification's operations, sorted by name. */
     List<Method> methods() {
         return methods;
     }
@@ -123,7 +124,10 @@ final class SequentialClass implements Model {
         return e instanceof InvocationTargetException && e.getCause() != null ? e.getCause() : e;
     }
 
-    /** An instance and the calls that produced it. Equality considers only the instance. */
+    /**
+     * A model state: an instance of the specification class and the calls that produced it. Equality considers only the
+     * instance.
+     */
     private record State(List<Step> changes, Object object) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -136,7 +140,7 @@ final class SequentialClass implements Model {
         }
     }
 
-    /** One call of a method. */
+    /** One call of a method of the specification class. */
     private record Step(
             SequentialClass model,
             Method method,

@@ -22,7 +22,7 @@ record SequentialWorkload(SequentialClass model, String prefix) implements Sessi
     /** The number of distinct argument values; small, so that calls often use the same values. */
     private static final int VALUES = 5;
 
-    /** Few calls are made per key, because each model state is rebuilt by replaying all earlier changes. */
+    /** The number of calls per key; small, because each model state is rebuilt by replaying all earlier changes. */
     private static final int CALLS_PER_KEY = 60;
 
     @Override

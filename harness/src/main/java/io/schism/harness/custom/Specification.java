@@ -7,7 +7,7 @@ import java.util.List;
 /** The guarantee of a user-defined system, expressed as the workload that checks it. */
 @FunctionalInterface
 interface Specification {
-    /** The built-in workloads whose operations are independent of the system. */
+    /** The names of the built-in workloads that any user-defined system can run. */
     List<String> NAMES = List.of("register", "set", "counter", "append", "wr", "unique-ids", FencingWorkload.NAME);
 
     /**
@@ -30,7 +30,7 @@ interface Specification {
         return prefix -> new NamedWorkload(Workloads.named(name), prefix);
     }
 
-    /** Returns a specification defined by a sequential class. */
+    /** Returns a specification that checks linearizability against a plain Java class. */
     static Specification of(Class<?> sequential) {
         SequentialClass model = new SequentialClass(sequential);
         return prefix -> new SequentialWorkload(model, prefix);

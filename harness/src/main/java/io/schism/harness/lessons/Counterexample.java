@@ -182,7 +182,8 @@ final class Counterexample {
     }
 
     private List<Phrase> wrongTotal() {
-        // The evidence is two reads that disagree. The workload makes the first one before any transfer.
+        // The evidence holds the totals of two reads of all accounts. The first read precedes all transfers, so its
+        // total is the correct one.
         if (!(evidence.details().get("totals") instanceof List<?> totals)) {
             return List.of();
         }

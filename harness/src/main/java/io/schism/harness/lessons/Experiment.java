@@ -6,7 +6,10 @@ import java.util.List;
 
 /** An experiment that a lesson runs to answer a question. Immutable. */
 public sealed interface Experiment {
-    /** Returns the expected outcome. The lesson reports any other outcome instead of hiding it. */
+    /**
+     * Returns the outcome that this experiment should have. If the actual outcome differs, the lesson tells the
+     * learner.
+     */
     Outcome expected();
 
     /** The outcome of an experiment. */
@@ -37,7 +40,7 @@ public sealed interface Experiment {
 
     /** An event whose occurrence shows that a run exercised the behavior that the lesson is about. */
     enum RequiredEvent {
-        /** All faults were verified. No other event is required. */
+        /** The verification of every injected fault. No other event is required. */
         FAULTS,
         /** A leader was elected while a fault was active. */
         NEW_LEADER,
@@ -45,7 +48,7 @@ public sealed interface Experiment {
         CONFLICT,
         /** A request had an indeterminate outcome. */
         TIMEOUT,
-        /** A client asked for changes that had been compacted. */
+        /** A client requested revisions that had already been compacted. */
         COMPACTION
     }
 

@@ -91,7 +91,10 @@ public final class Inspection {
         return RecordedCall.of(run.history()).stream().filter(filter).count();
     }
 
-    /** Returns whether the call failed with a conflict, as late writes do in the bank and lock-fenced workloads. */
+    /**
+     * Returns whether the call failed with a conflict, as writes based on a stale read or fencing token do in the bank
+     * and lock-fenced workloads.
+     */
     private static boolean isConflict(RecordedCall call) {
         return call.outcome() == Operation.Type.FAIL && call.errorKind() == ErrorKind.CONFLICT;
     }

@@ -3,8 +3,8 @@ package io.schism.harness.lessons;
 import java.util.List;
 
 /**
- * A lesson of {@code schism learn}: a sequence of multiple-choice questions, called scenes. The texts are looked up by
- * lesson number and scene name. Immutable.
+ * A lesson of {@code schism learn}: a sequence of multiple-choice questions, called scenes. The wording of each
+ * question is in {@link Phrases}, under the lesson number and scene name. Immutable.
  *
  * @param number the argument of {@code ./schism learn NUMBER}
  * @param seconds the approximate running time on two cores, excluding waits for input; 0 if no servers are started
@@ -16,7 +16,10 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
 
     /** A multiple-choice question (a, b, c, …) and the experiments that answer it. */
     public sealed interface Scene {
-        /** Returns the name of this question, which prefixes the keys of its texts in {@link Phrases}. */
+        /**
+         * Returns the name of this question. {@link Phrases} stores the question's wording under keys that start with
+         * this name.
+         */
         String name();
 
         /** Returns the letter of the correct choice. */

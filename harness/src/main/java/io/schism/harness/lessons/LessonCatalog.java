@@ -11,13 +11,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The catalog of lessons. Their texts are in the resources of this package. */
+/**
+ * The catalog of {@code schism learn} lessons. Their questions and explanations are in the resources of this package.
+ */
 public final class LessonCatalog {
     private static final String SERVERS = "--system ratis --nodes 3 ";
 
     /**
-     * Partitions the leader. Each of its clients keeps writing to it at least once a second, and a Ratis 3.3.0 leader
-     * does not step down as long as the election timeout is longer than that interval.
+     * Arguments for a run that partitions the leader, whose clients keep writing to it at least once a second. A Ratis
+     * 3.3.0 leader does not step down while such writes arrive more often than the election timeout.
      */
     private static final String PARTITIONED_LEADER = "--workload versioned-register --rate 100 --concurrency 4n"
             + " --plan builtin:partition-leader --time-limit 11s --set election-timeout=2s --set read=";
@@ -25,23 +27,29 @@ public final class LessonCatalog {
     private static final String PAUSED_LEADER = SERVERS + "--workload register --rate 50 --concurrency 2n"
             + " --plan builtin:pause-leader-briefly --time-limit 5s --set read=logged";
     /**
-     * Uses three clients, so that one client in three pauses while holding the lock. With more clients, only one in six
-     * would.
+     * Arguments for a run of a lock workload with three clients, one of which pauses while holding the lock. With more
+     * clients, only one in six would pause.
      */
     private static final String LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 10s --workload ";
 
-    /** The partition is longer than the client timeout, but too short for a new leader to be elected. */
+    /**
+     * Arguments for a run in which responses are lost: the leader is partitioned for longer than the client timeout,
+     * but too briefly for a new leader to be elected.
+     */
     private static final String LOST_RESPONSES = SERVERS + "--workload append --rate 200 --concurrency 4n"
             + " --plan builtin:partition-leader-briefly --time-limit 5s --set read=logged"
             + " --set heartbeat=900ms --set election-timeout=2s";
 
     private static final String TIMED_LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 8s --workload ";
 
-    /** Uses one client, because rejected adds would occupy the log entries that the power failure loses. */
+    /**
+     * Arguments for a run with a power failure. It uses one client, because with more, the lost Raft log entries would
+     * hold rejected adds instead of acknowledged ones.
+     */
     private static final String POWER_FAILURE = "--workload set --concurrency 1"
             + " --plan builtin:power-failure-while-syncing --time-limit 6s --set flush=";
 
-    /** The partitioned node falls so far behind that it must catch up from a snapshot. */
+    /** Arguments for a run in which a partitioned node falls so far behind that it must catch up from a snapshot. */
     private static final String LONG_PARTITION = SERVERS + "--plan builtin:long-partition --time-limit 10s"
             + " --set read=logged --set snapshot-threshold=20 --workload ";
 
@@ -51,7 +59,7 @@ public final class LessonCatalog {
 
     private static final String BANK = SERVERS + "--faults none --time-limit 3s --workload ";
 
-    /** Nodes n3, n4 and n5 are permanently unreachable. */
+    /** A simulation of five nodes in which n3, n4 and n5 are permanently unreachable. */
     private static final Simulated THREE_OF_FIVE_LOST = new Simulated(
             5,
             true,

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The lesson texts of one language, loaded from {@code LANGUAGE/general.txt} and {@code LANGUAGE/NUMBER.txt}. Each
- * entry is a {@code [key]} line followed by its text, with blank lines between paragraphs. {@code {0}} is the
- * placeholder for the first argument. Immutable.
+ * The translated messages of the lessons (questions, choices and explanations) in one language, loaded from
+ * {@code LANGUAGE/general.txt} and {@code LANGUAGE/NUMBER.txt}. Each entry is a {@code [key]} line followed by the
+ * message, with blank lines between paragraphs. {@code {0}} is the placeholder for the first argument. Immutable.
  */
 public final class Phrases {
     /** The ISO codes of the supported languages. The first is the default. */
@@ -27,7 +27,7 @@ public final class Phrases {
     private final Map<String, String> texts;
 
     /**
-     * A text key and its arguments, not yet translated.
+     * A message key and its arguments, not yet translated.
      *
      * @param arguments numbers, names, times or nested phrases
      */
@@ -46,12 +46,12 @@ public final class Phrases {
         this.texts = texts;
     }
 
-    /** Returns the texts shared by all lessons in the given language. */
+    /** Returns the messages shared by all lessons in the given language. */
     public static Phrases in(String language) {
         return new Phrases(language, read(language, "general"));
     }
 
-    /** Returns these texts plus those of the given lesson. */
+    /** Returns a copy that also contains the messages of the given lesson. */
     public Phrases of(Lesson lesson) {
         Map<String, String> mergedTexts = new LinkedHashMap<>(texts);
         mergedTexts.putAll(read(language, Integer.toString(lesson.number())));
@@ -82,23 +82,23 @@ public final class Phrases {
         }
     }
 
-    /** Returns all text keys. */
+    /** Returns the keys of all loaded messages. */
     Set<String> keys() {
         return Set.copyOf(texts.keySet());
     }
 
-    /** Returns the text with its placeholders unexpanded, or an empty string if the key is unknown. */
+    /** Returns the message for a key with its placeholders unexpanded, or an empty string if the key is unknown. */
     String raw(String key) {
         return texts.getOrDefault(key, "");
     }
 
-    /** Returns whether a text exists for the key. */
+    /** Returns whether a message exists for the key. */
     public boolean has(String key) {
         return texts.containsKey(key);
     }
 
     /**
-     * Returns the text with its placeholders replaced by the arguments.
+     * Returns the message for a key with its placeholders replaced by the arguments.
      *
      * @throws IllegalArgumentException if the key is unknown
      */
@@ -106,7 +106,7 @@ public final class Phrases {
         return format(Phrase.of(key, arguments));
     }
 
-    /** Returns the text of a phrase with its placeholders replaced. */
+    /** Returns the translated message of a phrase with its placeholders replaced. */
     public String format(Phrase phrase) {
         String text = texts.get(phrase.key);
         if (text == null) {

@@ -111,7 +111,7 @@ public final class Playthrough {
         return observation.isPresent();
     }
 
-    /** Asks for a fix until the learner picks the correct one. Each wrong choice costs a point. */
+    /** Asks the learner to choose a fix until the choice is correct. Each wrong choice costs a point. */
     private boolean chooseFix(Remedy scene) {
         ChoiceOrder order = shuffle.apply(ChoiceOrder.of(scene, phrases));
         while (true) {

@@ -18,7 +18,10 @@ final class SimulatedElections {
     private static final Duration WARM_UP = Duration.ofSeconds(1);
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
 
-    /** Clients write continuously, so an available cluster always has a recent successful write. */
+    /**
+     * The cluster counts as available if it served a client this close to the end of the simulation. Clients write
+     * continuously.
+     */
     private static final Duration RECENT_WINDOW = Duration.ofSeconds(2);
 
     private static final int MAX_LINES = 7;

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  *
  * @param name the name of the combined result
  * @param checkers the checkers to run on the history
- * @param findings results from outside the history, such as an unverified fault; a checker's result replaces a finding
- *     with the same name
+ * @param findings results that do not come from checking the history, such as an unverified fault; a checker's result
+ *     replaces a finding with the same name
  */
 public record CombinedChecker(String name, List<Checker> checkers, List<CheckResult> findings) implements Checker {
     /**

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * they look the same for handled and uncaught exceptions. Not thread-safe.
  */
 final class CrashParser {
-    /** The start of a line that contains the error itself. */
+    /** Matches the start of a crash line that includes the error message. */
     private static final Pattern ERROR = Pattern.compile(String.join(
             "|",
             "Exception in thread \".*\" \\S|Terminating due to java\\.lang\\.", // JVM
@@ -21,7 +21,7 @@ final class CrashParser {
             "\\S+: \\S+:\\d+: .*Assertion .* failed|==\\d+==ERROR: \\w+Sanitizer", // C
             "\\S+:\\d+:in .*\\([A-Z][\\w:]*\\)$")); // Ruby
 
-    /** The start of a line that announces an error, which follows on the next line. */
+    /** Matches the start of a crash header, a line that is followed by the error message. */
     private static final Pattern HEADER = Pattern.compile(String.join(
             "|",
             "thread '.*' .*panicked at .*:$", // Rust
@@ -31,7 +31,10 @@ final class CrashParser {
     /** Matches the single-line crash messages of Rust before 1.73, and of C++ without an exception object. */
     private static final Pattern SINGLE_LINE = Pattern.compile("thread '.*' panicked at |terminate called without ");
 
-    /** Phrases that uncaught-exception handlers log after a prefix: Ratis, Kafka, Go's HTTP server, Kubernetes. */
+    /**
+     * Phrases that the uncaught-exception handlers of Ratis, Kafka, Go's HTTP server and Kubernetes log. They can
+     * appear anywhere in a line.
+     */
     private static final List<String> LOGGED =
             List.of("threw an uncaught exception", "Uncaught exception", "http: panic serving", "Observed a panic");
 
@@ -42,11 +45,14 @@ final class CrashParser {
     private State state = State.IDLE;
     private String pending = "";
     private long pendingLine;
-    /** The last Python exception. It is held back because the next traceback may continue its chain. */
+    /**
+     * The last Python exception, not yet reported because the next traceback may be a chained exception that replaces
+     * it.
+     */
     private @Nullable Crash python;
     /**
-     * The line after the last caret ({@code ^}) marker. Node.js prints an error there, and prints its own version
-     * afterwards if the error ends the process.
+     * The line after the last caret ({@code ^}) marker, where Node.js prints an error. The line counts as a crash only
+     * if a {@code Node.js vVERSION} line follows, which Node.js prints when the error ends the process.
      */
     private @Nullable Crash afterCaret;
 

@@ -50,7 +50,10 @@ public final class Doctor {
         this.hosts = List.copyOf(hosts);
     }
 
-    /** Checks the systems, the environments and the prerequisites of faults on local nodes. */
+    /**
+     * Checks which systems under test and environments are available on this machine, and the prerequisites of faults
+     * on local nodes.
+     */
     public List<DoctorCheck> machine() {
         List<Callable<List<DoctorCheck>>> checks = new ArrayList<>();
         checks.add(() -> List.of(new DoctorCheck("machine", true, Version.ofMachine())));
@@ -152,7 +155,7 @@ public final class Doctor {
         return new DoctorCheck(name, refusal.isEmpty(), refusal.orElse(description));
     }
 
-    /** Checks the container engine and lists the features that its setup rules out. */
+    /** Checks that Docker is usable, and lists the features that are unavailable with its configuration. */
     private static List<DoctorCheck> docker() {
         Optional<String> refusal = DockerEngine.unsupportedReason();
         if (refusal.isPresent()) {

@@ -109,8 +109,8 @@ public final class Environments {
     }
 
     /**
-     * Registers the system's data files with the disks, so that a fault that corrupts a kind of file that the system
-     * does not declare is rejected before the run.
+     * Tells the disks which kinds of data files the system has. A fault that would corrupt any other kind of file is
+     * then rejected before the run.
      */
     private static NodeDisks withDataFiles(NodeDisks disks, TestedSystem system) {
         disks.files(system.dataFiles());

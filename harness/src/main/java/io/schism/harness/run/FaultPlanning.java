@@ -81,8 +81,8 @@ final class FaultPlanning {
     }
 
     /**
-     * Returns the controls (over processes, links, disks, and so on) that the faults may need. Can be called before the
-     * environment exists.
+     * Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need.
+     * Can be called before the environment exists.
      */
     Set<Control<?>> needs() {
         if (configuration.targeted()) {
@@ -146,7 +146,8 @@ final class FaultPlanning {
         repertoire.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
         ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit());
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
-        // Every fault family that the user named must be injected, or the verdict is unknown.
+        // Leave room in the schedule for every requested fault family: if one is never injected, the verdict is
+        // unknown.
         options = faultsOptional()
                 ? options
                 : options.withRoomFor(repertoire.families().size());
@@ -186,7 +187,9 @@ final class FaultPlanning {
                         + ", after the end of the run; increase --time-limit"));
     }
 
-    /** Returns whether individual faults are optional, so that any one injected fault suffices. */
+    /**
+     * Returns whether the verdict can be valid when only some of the requested faults, but at least one, were injected.
+     */
     private boolean faultsOptional() {
         return explicitPlan.isEmpty() && (selection.everything() || configuration.optionalFaults());
     }

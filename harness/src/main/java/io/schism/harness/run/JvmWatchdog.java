@@ -71,8 +71,8 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     }
 
     /**
-     * Returns whether a thread has died. That thread may have run a network proxy, so the cluster must not be tested
-     * any further.
+     * Returns whether a harness thread has died of an {@link Error}. That thread may have run a network proxy, so the
+     * cluster must not be tested any further.
      */
     boolean threadDied() {
         return death.get() != null;
@@ -99,8 +99,8 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     public void close() {
         closed = true;
         reserve.set(null);
-        // A concurrent run may have installed its handler after this one. This handler then stays in the chain and only
-        // delegates.
+        // A concurrent run may have installed its own uncaught-exception handler since. In that case this watchdog
+        // stays in the handler chain and only delegates to the previous handler.
         if (equals(Thread.getDefaultUncaughtExceptionHandler())) {
             Thread.setDefaultUncaughtExceptionHandler(previous);
         }

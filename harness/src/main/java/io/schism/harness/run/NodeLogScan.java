@@ -28,7 +28,7 @@ public final class NodeLogScan {
     private static final int MAX_LINE_LENGTH = 2_000;
     private static final int MAX_QUOTE_LENGTH = 300;
     private static final Pattern LOG_FILE = Pattern.compile(".*\\.(log|out|err)(\\.\\d+)?");
-    /** Numbers and addresses, which differ between occurrences of the same failure. */
+    /** Matches numbers and memory addresses, which differ between occurrences of the same failure. */
     private static final Pattern NUMBER = Pattern.compile("\\d\\p{XDigit}*+");
 
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
@@ -57,7 +57,7 @@ public final class NodeLogScan {
 
     private NodeLogScan() {}
 
-    /** Returns the notes of a finished run that this scan produced. */
+    /** Returns the notes about node crashes that were stored with the verdict of a finished run. */
     public static List<String> recordedNotes(RunDirectory run) {
         return run.readNotes().stream()
                 .filter(note -> note.contains("uncaught exception"))

@@ -75,8 +75,8 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /**
-     * Opens the files without starting the stall detector's thread. The whole time from opening to closing then counts
-     * as one gap on the clock, and is recorded as a stall if it is long enough.
+     * Opens the files without starting the stall detector's thread. The detector then reads the clock only on closing,
+     * and records the whole time since opening as one harness stall if that time exceeds the stall threshold.
      */
     static RunLog open(RunDirectory directory, RunInfo info, Clock clock) {
         try {
@@ -160,7 +160,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /**
-     * Records a stall of the harness as a fault on all nodes. The stall has no {@code planned} line in
+     * Records a stall of the harness JVM as a fault on all nodes. The stall has no {@code planned} line in
      * {@code faults.jsonl}, so a replay of the plan omits it.
      */
     private void recordStall(long from, long to) {
@@ -234,8 +234,8 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /**
-     * Returns a checker that counts the failure-prone conditions that occurred in the run. Snapshot installations are
-     * counted only after this log is closed.
+     * Returns a checker that counts the fault coverage of the run: which bug-prone conditions, such as snapshot
+     * installations, occurred. Snapshot installations are counted only after this log is closed.
      */
     CoverageChecker coverage() {
         return new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
@@ -252,8 +252,8 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /**
-     * Writes the verdict, then the known-bug label and the report. The verdict remains even if labeling or reporting
-     * fails.
+     * Writes the verdict, then labels it with the known bug that the run matches, if any, and writes the report. The
+     * verdict remains even if labeling or reporting fails.
      */
     RunOutcome conclude(CheckResult result, History history, Function<RunRecord, Optional<BugLabel>> recognition) {
         RunInfo finalInfo = info.endedAt(Instant.now());

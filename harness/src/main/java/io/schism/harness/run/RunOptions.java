@@ -278,7 +278,10 @@ public final class RunOptions {
                         : faults.equals(ScenarioScheduler.ID));
     }
 
-    /** Merges run-specific defaults and node arguments into the settings, so that a replay uses them too. */
+    /**
+     * Returns the {@code --set} values plus the given defaults and the nodes' program arguments. Both are recorded as
+     * settings, so that a replay uses them too.
+     */
     private Map<String, String> allSettings(Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(settings);
         new TreeMap<>(defaults).forEach(all::putIfAbsent);
@@ -303,7 +306,7 @@ public final class RunOptions {
         return this;
     }
 
-    /** Selects a system that is not registered in the catalog. */
+    /** Selects a system under test by its type rather than by name, so that it need not be registered. */
     public RunOptions system(SystemType type) {
         this.customSystem = type;
         return this;
@@ -411,7 +414,10 @@ public final class RunOptions {
         return this;
     }
 
-    /** Lists only built-in systems, so that the help does not depend on plug-ins. */
+    /**
+     * The system names shown in {@code --help}. Lists only built-in systems, so that the help does not depend on
+     * plug-ins.
+     */
     private static final class SystemNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

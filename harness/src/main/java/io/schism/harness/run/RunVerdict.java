@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Collects findings from outside the history and combines them with the checkers' results. Not thread-safe. */
+/**
+ * Collects the problems of a run that the history does not show, such as a failed recovery, and combines them with the
+ * checkers' results. Not thread-safe.
+ */
 final class RunVerdict {
     private final List<CheckResult> findings = new ArrayList<>();
     private final List<Checker> checkers = new ArrayList<>();

@@ -59,7 +59,9 @@ final class StallDetector implements AutoCloseable {
         return true;
     }
 
-    /** Reports a stall that has only just ended, and stops. Idempotent. */
+    /**
+     * Reads the clock one last time, to report a stall since the previous reading, and stops the detector. Idempotent.
+     */
     @Override
     public synchronized void close() {
         tick();

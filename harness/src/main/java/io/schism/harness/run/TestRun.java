@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestRun {
     /**
-     * The engine waits this much longer for a call than the client does, because the client's own timeout error is more
-     * informative.
+     * The margin by which the engine's call timeout exceeds the client's. The client should time out first, because its
+     * error is more informative.
      */
     private static final Duration CALL_GRACE = Duration.ofSeconds(2);
 

@@ -24,11 +24,14 @@ final class UnsavedWrites {
     /** The operations that always modify state. */
     private static final Set<String> WRITES = Set.of("put", "write");
 
-    /** The power failures by fault ID. Only a fault's first verification is kept, which precedes any node restart. */
+    /**
+     * The power failures by fault ID, each as measured when the fault was first verified, before any node restarted.
+     */
     private final ConcurrentMap<Integer, Loss> losses = new ConcurrentHashMap<>();
 
     /**
-     * Whether a membership fault may have added a node. Such a node does not lose power and may still hold the write.
+     * Whether a membership fault may have added a node. Such a node does not lose power and may still hold a write that
+     * the other nodes lost.
      */
     private volatile boolean othersMayHaveJoined;
 
@@ -36,8 +39,9 @@ final class UnsavedWrites {
      * A power failure. Times are nanoseconds since the start of the run.
      *
      * @param stalled the time from which no fsync could complete
-     * @param dead a time at which the nodes were dead
-     * @param nodes the nodes that lost bytes, which shows that their data is on the faulty disk
+     * @param dead a time by which the nodes had been killed
+     * @param nodes the nodes that lost unsynced bytes, which proves that they keep their data on the fault-injecting
+     *     disk
      */
     private record Loss(long stalled, long dead, List<Node> nodes) {}
 

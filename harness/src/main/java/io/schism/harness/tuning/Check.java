@@ -67,7 +67,8 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
     }
 
     /**
-     * Returns why, in the simulation, the leader pause can cause an election; empty if it cannot. Starts no cluster.
+     * Simulates the leader pause without starting a cluster. Returns a message if the pause can cause an election, and
+     * otherwise empty.
      */
     public Optional<String> simulatedPauseProblem(Way way, long seed) {
         Duration tolerated =

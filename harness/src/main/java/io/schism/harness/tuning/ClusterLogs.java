@@ -50,7 +50,10 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
      */
     public record Election(long term, Cause cause, String source) {}
 
-    /** Identifies an election. The leader distinguishes equal terms of different clusters. */
+    /**
+     * Identifies an election. The leader's name is included because the logs may cover several clusters that use the
+     * same term numbers.
+     */
     private record Term(String group, long number, String leader) {
         static Term of(LeaderChange change) {
             return new Term(change.group(), change.term(), change.leader());
@@ -107,8 +110,8 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
             change.previous().ifPresent(previous -> previousLeaders.put(Term.of(change), previous));
         }
 
-        // A restarted node logs the current leader. Match the start with that line, so that the start cannot explain a
-        // later election.
+        // A node that restarts logs the current leader even without an election. Match each node start with the first
+        // such line, including duplicates, so that a later election is not attributed to the start.
         Set<LeaderChange> afterStart = new HashSet<>();
         logs.stream()
                 .flatMap(LogParser::starts)
@@ -156,7 +159,10 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
         return change.time().filter(time -> !time.isAfter(start.plus(limit))).isPresent();
     }
 
-    /** Returns whether the previous leader paused, or several followers did, which can cost the leader its quorum. */
+    /**
+     * Returns whether a logged pause explains the leader change: the previous leader paused, or several followers did,
+     * which can cost the leader its quorum.
+     */
     private static boolean followsPause(LeaderChange change, Optional<String> previous, List<Pause> pauses) {
         List<Optional<String>> paused = pauses.stream()
                 .filter(pause ->

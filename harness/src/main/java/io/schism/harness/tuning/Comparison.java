@@ -20,8 +20,8 @@ public record Comparison(Way way, Duration pause, Optional<Duration> maxOutage, 
     private static final int MAX_FAILOVERS = 60;
 
     /**
-     * Stands in for the plugin's unknown timeouts. With these values, a cluster counts as healthy after one stable
-     * second, and has a minute to recover.
+     * A placeholder for the plugin system's unknown timeouts, from which the harness derives its own waits. With these
+     * values, a cluster counts as healthy after one stable second, and has a minute to recover.
      */
     private static final Timeouts PLACEHOLDER_TIMEOUTS = new Timeouts(Duration.ofMillis(800), Duration.ofSeconds(2));
 

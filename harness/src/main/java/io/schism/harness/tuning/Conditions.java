@@ -132,12 +132,12 @@ public record Conditions(
         return new Conditions(system, nodes, roundTrip, jitter, loss, diskDelay, merged, program, machines);
     }
 
-    /** Describes where the nodes run: {@code this machine}, or {@code a, b, c}. */
+    /** Describes where the nodes run: {@code this machine}, or a comma-separated list of SSH hosts. */
     public String location() {
         return machines.map(isPlugin -> String.join(", ", isPlugin.hosts)).orElse("this machine");
     }
 
-    /** Returns the fsync latency that simulations assume before calibration. */
+    /** Returns the fsync latency that simulations assume until the latency has been fitted to measured failovers. */
     public Duration sync() {
         return machines.map(Machines::sync).orElse(Duration.ofMillis(2));
     }
@@ -152,7 +152,10 @@ public record Conditions(
                 : List.of(system, location(), settings, program).toString();
     }
 
-    /** Returns the default timeouts. Ratis sends a heartbeat every half of its minimum timeout of 150 ms. */
+    /**
+     * Returns the system's default heartbeat interval and election timeout. For Ratis, the heartbeat interval is half
+     * of its minimum election timeout of 150 ms.
+     */
     public Timeouts defaultTimeouts() {
         return system.equals("etcd")
                 ? new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1))
@@ -178,7 +181,8 @@ public record Conditions(
     public TestedSystem create(Map<String, String> timeouts) {
         Map<String, String> all = new HashMap<>(timeouts);
         if (system.equals("ratis")) {
-            // Linearizable reads in Ratis 3.3.0 can be stale at any timeout, which would reject every setting.
+            // Read through the Raft log. Linearizable reads in Ratis 3.3.0 can be stale with any timeouts, so every
+            // setting would fail the consistency check.
             all.put("read", "logged");
             // By default, a leader that steps down cannot campaign for ten seconds, which delays the next failover.
             all.put("step-down-wait", timeouts.getOrDefault("election-timeout", "0s"));

@@ -33,7 +33,8 @@ public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duratio
                 timeouts,
                 outages.served().median(),
                 outages.served().percentile(90),
-                // An idle cluster detects a pause soonest, and is much faster to simulate.
+                // Simulate without clients: followers of an idle leader time out soonest during a pause, and the
+                // simulation is much faster.
                 LeaderPauses.longestToleratedPause(model.withClients(false), PAUSES, seed),
                 outages.givenUp() < 0.01);
     }

@@ -16,7 +16,7 @@ public record Grid(List<Forecast> settings) {
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(5);
 
-    /** Failover times within this ratio count as equal. */
+    /** Two failover times count as equal if they differ by less than this factor. */
     private static final double TIE_RATIO = 1.05;
 
     public Grid {
@@ -24,8 +24,8 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * Returns the settings to simulate: the default, and election timeouts from four round trips to well above what the
-     * round trip and the pause require.
+     * Returns the settings to simulate: the system's default, and election timeouts that range from four round-trip
+     * times to well above the minimum that the network latency and the leader pause require.
      */
     static List<Timeouts> candidates(Conditions conditions, Duration pause) {
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
@@ -50,9 +50,9 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * Returns the longest leader pause that any candidate setting tolerates with a 10% margin, if the given pause
-     * exceeds that limit; otherwise empty. Simulates only the longest election timeout, and only if the pause is long
-     * enough to make that timeout a candidate.
+     * Checks whether the leader pause is too long for every candidate setting. If so, returns the longest pause that a
+     * candidate tolerates with a 10% margin; otherwise empty. Simulates only the maximum election timeout, and only if
+     * the pause is long enough to make that timeout a candidate.
      */
     public static Optional<Duration> exceededPauseLimit(Conditions conditions, Duration pause, Way way, long seed) {
         return candidates(conditions, pause).stream()
@@ -79,8 +79,8 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * Returns the setting with the fastest failover that tolerates the leader pause, if any. Near ties go to the
-     * longest heartbeat interval.
+     * Returns the setting with the fastest failover that tolerates the leader pause, if any. Among settings with nearly
+     * equal failover times, prefers the longest heartbeat interval.
      */
     public Optional<Forecast> best(Duration pause) {
         List<Forecast> eligible = settings.stream()
@@ -113,7 +113,10 @@ public record Grid(List<Forecast> settings) {
         return best(baseline.toleratedPause().multipliedBy(5).dividedBy(4));
     }
 
-    /** Returns the best setting that tolerates half the baseline's pause, if it fails over faster than the baseline. */
+    /**
+     * Returns the best setting that tolerates leader pauses half as long as the baseline does, if it fails over faster
+     * than the baseline.
+     */
     public Optional<Forecast> faster(Forecast baseline) {
         return best(baseline.toleratedPause().dividedBy(2))
                 .filter(each -> each.median().compareTo(baseline.median()) < 0);

@@ -47,13 +47,13 @@ public final class KeepAliveClients implements AutoCloseable {
             return this == LEADER_LOST ? name : name + " of " + Timeouts.format(pause);
         }
 
-        /** Returns the disruptions to test with this pause. */
+        /** Returns the disruptions to test: all of them, or only leader failure if the pause length is zero. */
         public static List<Disruption> of(Duration pause) {
             return pause.isZero() ? List.of(LEADER_LOST) : List.of(values());
         }
     }
 
-    /** The number of expired leases and the total. */
+    /** The number of leases that expired, out of the number of leases tested. */
     public record Expirations(int leases, int of) {
         private Expirations and(boolean one) {
             return new Expirations(leases + (one ? 1 : 0), of + 1);

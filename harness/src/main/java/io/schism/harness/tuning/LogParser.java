@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * anywhere in a line, so neither the log format (JSON or text) nor a log collector's prefix matters. Not thread-safe.
  */
 final class LogParser {
-    /** The Raft group of etcd, which has only one. */
+    /** The Raft group ID used for etcd logs. It is empty, because an etcd cluster has only one group. */
     static final String ETCD = "";
 
     private static final String TIME = "(\\d[0-9hmsµun.,]*[hms])";
@@ -31,8 +31,8 @@ final class LogParser {
     private static final List<Pattern> PAUSES = List.of(
             Pattern.compile("^(?=.*expected-duration" + JSON_VALUE + TIME + ").*exceeded-duration" + JSON_VALUE + TIME
                     + "\\\\*\""),
-            // etcd's capnslog output prints one heartbeat interval but the excess over two intervals, so the interval
-            // is captured twice.
+            // etcd's capnslog format prints the heartbeat interval and the time by which a heartbeat exceeded two
+            // intervals. Capture the interval twice, so that the groups add up to the pause.
             Pattern.compile("on time \\(exceeded the (?=" + TIME + ")" + TIME + " timeout for " + TIME + "[,)]"),
             Pattern.compile("\"took" + JSON_VALUE + TIME + "\\\\*\""),
             Pattern.compile("sync duration of " + TIME + ","),
@@ -84,7 +84,7 @@ final class LogParser {
     record LeaderChange(
             String group, long term, String leader, Optional<String> previous, Optional<Instant> time, String source) {}
 
-    /** The start of a node or of a leadership transfer. */
+    /** A logged event that can trigger an election: a node starting, or a leadership transfer beginning. */
     record Trigger(String group, Instant time) {}
 
     private record RawPause(Duration length, Optional<Instant> end, boolean ratis, Optional<Duration> timeout) {}
@@ -161,8 +161,8 @@ final class LogParser {
     }
 
     /**
-     * Parses the start of a node or of a leadership transfer. Truncates the time to seconds like etcd 3.4's Raft log,
-     * so that no election appears to precede its trigger.
+     * Parses a line that logs a node starting or a leadership transfer beginning. Truncates the time to seconds, as
+     * etcd 3.4's Raft log does, so that no election appears to precede its trigger.
      */
     private static Optional<Trigger> trigger(String line) {
         return LogTimes.timestamp(line)
@@ -182,7 +182,10 @@ final class LogParser {
                 : Optional.empty();
     }
 
-    /** Returns the sum of the pattern's groups; empty if it does not match or a group is not a duration. */
+    /**
+     * Returns the sum of the durations in the pattern's capture groups; empty if the line does not match or a group is
+     * not a duration.
+     */
     private static Optional<Duration> duration(Pattern pattern, String line) {
         Matcher matcher = pattern.matcher(line);
         if (!matcher.find()) {
@@ -204,8 +207,8 @@ final class LogParser {
     }
 
     /**
-     * Returns the pauses. If the log lacks the election timeout, assumes the default: ten heartbeat intervals for etcd,
-     * 150 ms for Ratis.
+     * Returns the pauses found in the log, each with the election timeout at that time. If the log lacks the timeout,
+     * assumes the default: ten heartbeat intervals for etcd, 150 ms for Ratis.
      */
     Stream<Pause> pauses() {
         Optional<String> member = members.size() == 1 ? members.stream().findAny() : Optional.empty();

@@ -93,7 +93,7 @@ final class LogTimes {
                     };
             nanos += Double.parseDouble(part.group(1).replace(',', '.')) * unit;
         }
-        // More than a year is a corrupt line, and would overflow later arithmetic.
+        // A duration of more than a year indicates a corrupt line, and would overflow later arithmetic.
         return nanos > Duration.ofDays(365).toNanos()
                 ? Optional.empty()
                 : Optional.of(Duration.ofNanos(Math.round(nanos)));

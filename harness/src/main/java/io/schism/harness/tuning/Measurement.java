@@ -120,8 +120,8 @@ public record Measurement(
     }
 
     /**
-     * Returns the median time from the first candidacy to the first successful write, which the timeouts do not
-     * control.
+     * Returns the median time from the first node becoming a candidate to the first successful write. This part of a
+     * failover does not depend on the timeouts.
      */
     Optional<Duration> recovery() {
         return median(each -> each.detection().map(detection -> each.outage().minus(detection)));

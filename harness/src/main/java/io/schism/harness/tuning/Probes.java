@@ -147,7 +147,10 @@ final class Probes implements AutoCloseable {
         from.set(sentFrom);
     }
 
-    /** Returns when the awaited write succeeded, or {@link Long#MAX_VALUE} if it has not yet. */
+    /**
+     * Returns when the first write that {@link #await} watches for succeeded, or {@link Long#MAX_VALUE} if none has
+     * yet.
+     */
     long firstSuccess() {
         return firstSuccess.get();
     }

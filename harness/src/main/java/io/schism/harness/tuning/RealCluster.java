@@ -82,7 +82,8 @@ final class RealCluster implements AutoCloseable {
         random = new SplittableRandom(seed);
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
         recoveryTimeout = Duration.ofSeconds(20).plus(timeouts.election().multipliedBy(20));
-        // Connections between followers may recover last, and their state cannot be queried.
+        // Wait this long before a cluster counts as stable: connections between followers may recover last, and their
+        // state cannot be queried.
         settleTime = Duration.ofMillis(200).plus(timeouts.heartbeat()).plus(roundTrip.multipliedBy(2));
         // An etcd follower resets its timer on each heartbeat. A Ratis follower checks for heartbeats only when its
         // timer expires.
@@ -168,7 +169,7 @@ final class RealCluster implements AutoCloseable {
         return environment.nodes();
     }
 
-    /** Returns the nanoseconds since the cluster was created, which is the clock of the role log. */
+    /** Returns the nanoseconds since the cluster was created. Role changes are recorded on the same clock. */
     long now() {
         return System.nanoTime() - origin;
     }

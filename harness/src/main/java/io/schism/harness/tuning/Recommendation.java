@@ -49,8 +49,8 @@ public record Recommendation(
     }
 
     /**
-     * Returns the measurement of an alternative that fails over faster but tolerates shorter pauses than the
-     * recommended setting; empty if it has too few failovers.
+     * Returns the measurement of a setting that fails over faster than the recommended one but tolerates only shorter
+     * leader pauses; empty if too few failovers were measured.
      */
     public Optional<Measurement> fasterAlternative() {
         return chosen.flatMap(setting -> measured.stream()

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param outcome the result of the comparison
  */
 public record RuleOfThumb(String rule, String outcome) {
-    /** Failover times within this ratio count as equal. */
+    /** Two failover times count as equal if they differ by less than this factor. */
     private static final double TIE_RATIO = 1.1;
 
     private static final int ROUND_TRIPS = 10_000;
@@ -72,8 +72,9 @@ public record RuleOfThumb(String rule, String outcome) {
     }
 
     /**
-     * Evaluates the rule "session timeout above two heartbeats plus the p99 round trip", for a client that sends
-     * keep-alives at the leader's heartbeat interval and pauses as long as the leader may.
+     * Evaluates the rule "session timeout above two heartbeats plus the p99 round trip". The simulated client sends
+     * keep-alives at the leader's heartbeat interval, and pauses for the length of the leader pause that must be
+     * tolerated.
      */
     private static String session(
             Conditions conditions, Duration heartbeat, Duration slowest, Duration pause, long seed) {

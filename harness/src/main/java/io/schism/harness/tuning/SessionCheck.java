@@ -40,7 +40,10 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
                         + hint(1));
     }
 
-    /** Checks that no lease expired. The simulation covers pause timings that the measurement missed. */
+    /**
+     * Checks that no lease expired, either in the measurement or in a simulation of client pauses, which covers timings
+     * that the measurement missed.
+     */
     public Result evaluate(KeepAliveClients.Result measurement, long seed) {
         List<String> problems = new ArrayList<>();
         for (Disruption disruption : Disruption.values()) {

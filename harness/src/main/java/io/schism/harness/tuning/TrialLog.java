@@ -17,7 +17,10 @@ import java.util.Optional;
 record TrialLog(long begun, List<Event> events, boolean over, Optional<String> problem) {
     private static final String NAME = "trials.jsonl";
 
-    /** A start, event or end line. Each kind sets only its own fields. */
+    /**
+     * One line of the file: the start of the measurement, a leader fault, or the end. Each kind sets only its own
+     * fields.
+     */
     private record Line(
             long begun, long from, long until, boolean lost, boolean election, boolean over, String problem) {}
 

@@ -91,8 +91,9 @@ public final class Tuning {
     }
 
     /**
-     * Confirms a setting on a real cluster, falling back to settings that tolerate longer pauses if this machine adds
-     * pauses of its own.
+     * Tests a setting on a real cluster and returns the setting to recommend. If a leader pause causes an election, for
+     * example because this machine is overloaded, or consistency is violated, falls back to settings that tolerate
+     * longer pauses.
      */
     private Forecast confirm(Forecast best, Grid grid) {
         Forecast chosen = best;
@@ -188,14 +189,20 @@ public final class Tuning {
         return measurement;
     }
 
-    /** Returns the directory of one cluster. A resumed measurement has several parts, each with its own cluster. */
+    /**
+     * Returns the directory of one cluster. Each resumption of an interrupted measurement starts a new cluster,
+     * numbered by {@code part}.
+     */
     private Path directory(Timeouts timeouts, int part) {
         return outputDirectory.resolve(
                 (measured.size() + 1) + "-" + timeouts.heartbeat().toMillis() + "-"
                         + timeouts.election().toMillis() + (part == 1 ? "" : "-" + part));
     }
 
-    /** Simulates with the fitted disk latency, which already includes any delay imposed on the real cluster. */
+    /**
+     * Simulates a setting with the disk latency fitted to the real cluster. That latency already includes any injected
+     * disk delay, so the delay is not added again.
+     */
     private Forecast simulate(Timeouts timeouts, Duration disk) {
         Conditions rest = conditions.diskIsSimulated() ? conditions : conditions.withDiskDelay(Duration.ZERO);
         return Forecast.of(rest, timeouts, way, disk, seed);

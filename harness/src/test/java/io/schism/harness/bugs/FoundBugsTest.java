@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("soak")
 final class FoundBugsTest {
     private static final Path REPRODUCTIONS = Path.of("../docs/found/ratis");
-    /** Retries are needed because elections are random, and on a busy machine the old leader may step down early. */
+    /**
+     * The maximum attempts to reproduce a bug. Elections are random, and on a busy machine the old leader may step down
+     * early.
+     */
     private static final int ATTEMPTS = 3;
     /** Maven's error messages for a failed download. */
     private static final List<String> UNREACHABLE =

@@ -41,9 +41,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the signature of each known bug with a run that has the bug, and with similar runs that the signature must not
- * confirm. In every run, n3 leads term 2 and n1 leads term 3 from second 19. Processes 0, 1 and 2 connect to n1, n2 and
- * n3.
+ * Tests how runs are matched to known bugs. Each bug's signature must confirm a run that has the bug, and must not
+ * confirm similar runs. In every run, n3 leads term 2 and n1 leads term 3 from second 19. Processes 0, 1 and 2 connect
+ * to n1, n2 and n3.
  */
 class RecognitionTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -125,10 +125,11 @@ class RecognitionTest {
         "3.7.5,  pause,     10, 2, etcd-leases-after-pause",
         "3.7.5,  partition, 10, 2, etcd-leases-after-partition",
         "3.4.23, disk,      10, 2, etcd-renewed-leases",
-        // The bug of a leader blocked on fsync was fixed in 3.5.13, so this would be a regression.
+        // Leases expiring while the leader is blocked on fsync was fixed in etcd 3.5.13, so this would be a regression,
+        // not the known bug.
         "3.7.5,  disk,      10, 2, resembles etcd-leases-after-pause",
         "3.8.0,  partition, 10, 2, resembles etcd-leases-after-partition",
-        // The old leader never knew the lease.
+        // The lease was granted after the leader change, so the old leader cannot have revoked it.
         "3.7.5,  pause,     20, 2, resembles etcd-leases-after-pause",
         "3.7.5,  partition, 20, 2, resembles etcd-leases-after-partition",
         // The lease had not expired by the old leader's clock.

@@ -364,7 +364,7 @@ class CampaignTest {
                 == 0;
     }
 
-    /** Frees the disk space that another process took. */
+    /** Deletes the filler file, which simulates another process filling the disk. */
     private void removeFiller() {
         try {
             Files.deleteIfExists(directory().path().resolve("filler"));

@@ -45,7 +45,7 @@ class DeltaDebuggingTest {
         assertThat(DeltaDebugging.of(ELEMENTS, subset -> true)).isEmpty();
     }
 
-    /** Two of twelve faults are needed, and even with both the run fails only at the given rate. */
+    /** The failure needs two of the twelve faults, and even with both it occurs only with the given probability. */
     @ParameterizedTest
     @ValueSource(doubles = {0.9, 0.6})
     void findsNeededFaultsWhenFailureIsFlaky(double rate) {

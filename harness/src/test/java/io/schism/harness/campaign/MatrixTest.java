@@ -75,7 +75,9 @@ class MatrixTest {
                 .hasMessageContaining("nightly.yaml, line " + expectedMessage);
     }
 
-    /** Covers errors that are detected only when the target is probed. */
+    /**
+     * Covers errors in a campaign target that parsing misses, and that show only when the target's system is set up.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             targets:\\n  - system: ratis\\n    version: "9.9" | 3: ratis 9.9 is not available; Schism bundles only Apache Ratis 3.3.0

@@ -21,7 +21,7 @@ class RunChooserTest {
     void coversAllWorkloadFaultPairsInFewRuns() {
         RunChooser chooser = chooser();
         Set<String> covered = new HashSet<>();
-        // 120 pairs, three in each run: at least 40 runs are needed.
+        // There are 120 workload-fault pairs and a run covers three, so full coverage takes at least 40 runs.
         for (int i = 0; i < 80; i++) {
             PlannedRun run = chooser.next();
             run.faults().forEach(fault -> covered.add(run.workload() + fault));

@@ -129,7 +129,7 @@ class ShrinkTest {
         assertThat(run.resolve("shrunk/plan.jsonl")).content().hasLineCount(2);
     }
 
-    /** Places a violation at second 5.5, and starts the faults at seconds 1 to 6. */
+    /** Edits the recorded run so that its six faults start at seconds 1 to 6 and its violation occurs at second 5.5. */
     private void addViolationDuringPartition() throws IOException {
         StringBuilder times = new StringBuilder(Files.readString(run.resolve("faults.jsonl")));
         for (int id = 1; id <= 6; id++) {

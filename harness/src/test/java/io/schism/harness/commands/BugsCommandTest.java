@@ -126,7 +126,7 @@ class BugsCommandTest {
         }
     }
 
-    /** Runs the quickest bug end to end. */
+    /** Reproduces the known bug with the shortest run, end to end. */
     @Test
     @Timeout(300)
     void reproducesNaiveBankAndPassesControlRun(@TempDir Path runs) {

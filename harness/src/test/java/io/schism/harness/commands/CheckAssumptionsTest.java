@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what {@code check} assumes about files of other tools, and that an assumption never decides a verdict. */
+/**
+ * Tests the assumptions that {@code schism check} makes about other tools' history files, such as the order of events,
+ * and that no verdict rests on a guess alone.
+ */
 class CheckAssumptionsTest {
     private static final String STALE_RUN = """
             INFO  jepsen.util - 0\t:invoke\t:write\t1

@@ -123,7 +123,7 @@ class CheckVerdictsTest {
         assertThat(run.out() + run.err()).contains(reason);
     }
 
-    /** The output must name an option that would make the history valid. */
+    /** If an option such as {@code --initial} would make an invalid history valid, the output must suggest it. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --model register   | 0 read nil -> 7; 0 write 1 -> 1; 0 read nil -> 1         | valid with --initial '7', if that was the value before the test

@@ -58,8 +58,8 @@ class CustomSystemTest {
     }
 
     /**
-     * A valid verdict also shows that the partition was verified, which requires attributing each connection to the
-     * process that opened it.
+     * A valid verdict also shows that the harness verified the partition, for which it must attribute each connection
+     * to the node that opened it.
      */
     @Test
     void passesFixedStoreUnderPartitions() throws Exception {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class DockerRunTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    /** The number of acknowledged operations that suffices to include every operation type. */
+    /** The number of acknowledged operations to wait for, so that the history includes every operation type. */
     private static final int MIN_ACKNOWLEDGED = 300;
 
     private static final String LABEL = "io.schism.run";
@@ -144,7 +144,7 @@ class DockerRunTest {
         }
     }
 
-    /** Returns the run's name in Docker. */
+    /** Returns the name with which the run labels its Docker resources. */
     private String name() throws IOException {
         return directory().getFileName().toString().toLowerCase(Locale.ROOT);
     }

@@ -119,7 +119,7 @@ class ForeignImageTest {
                 .contains("elsewhere/not-there:0", "TESTCONTAINERS_RYUK_DISABLED=true");
     }
 
-    /** Returns the remaining containers that were started to probe an image. */
+    /** Returns the leftover containers that this JVM started to query an image. */
     private List<String> probeContainers() {
         return client.listContainersCmd().withShowAll(true).exec().stream()
                 .map(container -> container.getNames()[0])

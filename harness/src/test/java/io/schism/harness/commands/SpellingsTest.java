@@ -88,8 +88,8 @@ class SpellingsTest {
     }
 
     /**
-     * Searching the reference pages suffices, because they include the help of every command. An alias that is an
-     * ordinary word counts only where it appears as a name or an option value.
+     * Checks that no deprecated spelling appears in the reference pages, which include the help of every command. A
+     * spelling that is also an ordinary word counts only where it appears as a name or an option value.
      */
     @ParameterizedTest
     @MethodSource("aliases")

@@ -111,7 +111,7 @@ class TestCommandTest {
                         .getCommandSpec()
                         .options())
                 .map(option -> option.longestName().substring(2))
-                // The arguments of a program are recorded as a setting.
+                // --arg is excluded because its values are recorded in the "args" setting.
                 .filteredOn(name -> !Set.of("help", "help-all", "version", "json", "arg", "repeat")
                         .contains(name))
                 .allSatisfy(name -> assertThat(recorded).contains(name));

@@ -71,7 +71,7 @@ class DeprecatedAliasesTest {
             return (operation, arguments) -> null;
         }
 
-        /** Shares its name with an API method without overriding it. */
+        /** An unrelated overload of {@code stateHash(String)}, which must not count as an override. */
         public long stateHash() {
             return 0;
         }

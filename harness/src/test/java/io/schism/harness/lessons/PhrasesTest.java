@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that every text exists in every language, with the same placeholders. */
+/** Checks that every lesson message exists in every language, with the same placeholders. */
 class PhrasesTest {
     private static final Pattern ARGUMENT = Pattern.compile("\\{\\d}");
 
@@ -45,7 +45,10 @@ class PhrasesTest {
                 .toList());
     }
 
-    /** Picks every wrong fix before the right one, so that playing the lesson displays all of its texts. */
+    /**
+     * Plays each lesson and picks every wrong fix before the right one, so that all of the lesson's messages are
+     * displayed.
+     */
     @ParameterizedTest
     @MethodSource("lessons")
     void hasNoMissingOrUnusedTexts(String language, Lesson lesson) {

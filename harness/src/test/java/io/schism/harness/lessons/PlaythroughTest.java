@@ -87,7 +87,10 @@ class PlaythroughTest {
                 .doesNotContain(ENGLISH.format("right", 'b'));
     }
 
-    /** A retry could hide a real violation. */
+    /**
+     * An experiment that is unexpectedly invalid must not be retried, because a valid retry would hide a real
+     * violation.
+     */
     @Test
     void doesNotRetryUnexpectedViolation() {
         Playthrough.Result result = play("bb", Outcome.INVALID, Outcome.INVALID);

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 
-/** Generates {@code elections.md}: the accuracy of the election simulator, and its results for partitions. */
+/**
+ * Generates {@code elections.md}, which compares simulated with measured election times and lists the simulator's
+ * results for network partitions.
+ */
 final class ElectionPage {
     private static final String INTRODUCTION = """
             # Simulated elections

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntToDoubleFunction;
 
-/** Plots the published and simulated distributions of election times. */
+/** Plots the distributions of election times from Ongaro's Raft dissertation next to the simulated ones. */
 public final class ElectionPlot {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 380;

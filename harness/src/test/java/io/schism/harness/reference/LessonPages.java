@@ -58,7 +58,8 @@ public final class LessonPages {
                 .append("To play this lesson: `./schism learn %d`\n\n".formatted(lesson.number()))
                 .append(phrases.format("introduction"))
                 .append('\n');
-        // Random starts with similar values for consecutive seeds, so the lesson number is mixed first.
+        // java.util.Random yields similar first values for consecutive seeds, so scramble the lesson number before
+        // using it as the seed.
         Random random = new Random(new SplittableRandom(lesson.number()).nextLong());
         for (Scene scene : lesson.scenes()) {
             ChoiceOrder order = ChoiceOrder.of(scene, phrases).shuffled(random);

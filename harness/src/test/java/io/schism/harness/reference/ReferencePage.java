@@ -12,7 +12,7 @@ public enum ReferencePage {
     SYSTEMS("systems.md", SystemPage::text),
     /** The faults, and how they are selected and planned. */
     FAULTS("faults.md", FaultPage::text),
-    /** The accuracy of simulated elections, and the partitions that a cluster survives. */
+    /** A comparison of simulated and measured election times, and the partitions that a simulated cluster survives. */
     ELECTIONS("elections.md", ElectionPage::text);
 
     /** The header of every generated page. */

@@ -43,8 +43,8 @@ class CombinedCheckerTest {
     }
 
     /**
-     * A finding from outside the history, such as two leaders in one term, covers the whole run and may therefore stem
-     * from the partial fault.
+     * A violation found outside the history, such as two leaders in one term, has no timestamp. The partially injected
+     * fault may have caused it, so the verdict is unknown.
      */
     @Test
     void downgradesExternalFindingAfterPartialFault() {

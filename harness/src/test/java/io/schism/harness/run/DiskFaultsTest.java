@@ -93,7 +93,8 @@ final class DiskFaultsTest {
                 .timeLimit(Duration.ofSeconds(7));
         RunOutcome outcome = WholeRun.of(system.equals("etcd") ? options.program(binary) : options);
 
-        // The verdict depends on which bytes were corrupted: etcd serves a snapshot with flipped bits.
+        // The overall verdict may be valid or invalid, depending on which bytes were corrupted: etcd does not detect
+        // flipped bits in a snapshot and serves the data.
         assertThat(part(outcome, "nemesis").verdict())
                 .as(part(outcome, "nemesis").reason())
                 .isEqualTo(Verdict.VALID);
@@ -119,7 +120,8 @@ final class DiskFaultsTest {
     }
 
     /**
-     * The control is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in this setting.
+     * The control run is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in leaving
+     * {@code unsafe-no-fsync} off.
      */
     @Test
     void detectsLostWritesWhenEtcdSkipsFsync() throws Exception {

@@ -78,7 +78,7 @@ class EtcdVersionsTest {
     }
 
     /**
-     * Returns whether the only violation is a known etcd bug that occurs after leader changes; see
+     * Returns whether the only violation is the known etcd bug in which leases expire early after a leader change; see
      * docs/found/etcd-leases-end-early.md.
      */
     private static boolean onlyLeasesEndedEarly(RunOutcome outcome) {

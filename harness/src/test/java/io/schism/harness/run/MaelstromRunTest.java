@@ -267,7 +267,10 @@ class MaelstromRunTest {
                 .hasMessageContaining("for another workload?");
     }
 
-    /** Checks external sample programs against their expected verdicts, if they are present. */
+    /**
+     * Checks the verdicts of the sample Maelstrom nodes in {@code shared/cases}, next to the repository. Skipped if
+     * they are absent.
+     */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "01-hub-n0, broadcast, 3, VALID, 3 final reads",

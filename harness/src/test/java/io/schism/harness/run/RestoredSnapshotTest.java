@@ -28,7 +28,7 @@ class RestoredSnapshotTest {
         assertDetected(run("etcd", "restore"));
     }
 
-    /** Since etcd 3.6, a different tool restores snapshots. */
+    /** Covers etcd 3.6 and later, which restore snapshots with {@code etcdutl} instead of {@code etcdctl}. */
     @Test
     void detectsRestoredSnapshotInNewestEtcd() throws Exception {
         NeedsEtcd.version("3.7");

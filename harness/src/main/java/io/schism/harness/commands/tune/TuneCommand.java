@@ -63,7 +63,9 @@ public final class TuneCommand extends Subcommand {
     private static final DateTimeFormatter DIRECTORY_NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
 
     private static final Duration DEFAULT_PAUSE = Duration.ofMillis(500);
-    /** The default of {@code raft.server.close.threshold}. */
+    /**
+     * The default of Apache Ratis's {@code raft.server.close.threshold}: a server shuts down after a longer JVM pause.
+     */
     private static final Duration RATIS_CLOSE_THRESHOLD = Duration.ofSeconds(60);
     /** etcd's default timeouts. */
     private static final Timeouts ETCD_DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
@@ -256,7 +258,8 @@ public final class TuneCommand extends Subcommand {
         }
         Check outages = new Check(conditions, argument.timeouts(), pauseOrZero, Optional.ofNullable(maxOutage));
         if (objection.isPresent() && outages.staticProblems().isEmpty()) {
-            // A measurement could not approve the setting, but the simulation can still reject it.
+            // The logs from --from-logs rule out a valid verdict, so skip the measurement. The simulation can still
+            // show that the timeouts are invalid.
             return outages.simulatedPauseProblem(leaderFault, seed)
                     .map(problem -> reportWithoutMeasuring(Verdict.INVALID, problem, out))
                     .orElseGet(() -> reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out));
@@ -355,7 +358,10 @@ public final class TuneCommand extends Subcommand {
                         Formats.count(processors, "processor"));
     }
 
-    /** Returns why no candidate timeouts can tolerate the pause, which makes a search pointless; empty if some may. */
+    /**
+     * Returns why no candidate timeouts tolerate the leader pause without an election, which makes a search pointless;
+     * empty if some may.
+     */
     private Optional<String> intolerable(
             Conditions conditions, Duration pauseToTolerate, Way leaderFault, Optional<LogSummary> log) {
         return Grid.exceededPauseLimit(conditions, pauseToTolerate, leaderFault, seed)

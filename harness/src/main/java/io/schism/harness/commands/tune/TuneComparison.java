@@ -20,9 +20,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code schism tune} for a plugin system: measures each setting of {@code --try} and reports the best.
+ * {@code schism tune} for a plugin system: measures failovers with each value listed in {@code --try} and reports the
+ * best value.
  *
- * @param budget the time limit for all settings together
+ * @param budget the total time limit for all values
  * @param machine a note about the test machine, or empty
  */
 record TuneComparison(
@@ -31,7 +32,10 @@ record TuneComparison(
         Duration budget,
         Path outputDirectory,
         String machine) {
-    /** Parses and validates {@code NAME=A,B,C}. Without {@code --try}, returns the system as configured. */
+    /**
+     * Parses {@code --try NAME=A,B,C} and returns the conditions for each value, keyed by {@code NAME=VALUE}. Without
+     * {@code --try}, returns only the given conditions, keyed by the system's name.
+     */
     static Map<String, Conditions> settings(Conditions conditions, @Nullable String candidates) {
         if (conditions.create(Map.of()).environment().isPresent()) {
             throw new UsageException(conditions.system() + " starts its nodes itself; tune needs a ProcessCluster");

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 record TunePlan(Conditions conditions, String software, Duration pause, Way way, Duration budget, long seed) {
     private static final String NAME = "plan.txt";
 
-    /** Returns the newest subdirectory that has the same plan and no result. */
+    /** Returns the newest subdirectory that holds an unfinished search with the same inputs. */
     Optional<Path> unfinished(Path parent) throws IOException {
         if (!Files.isDirectory(parent)) {
             return Optional.empty();

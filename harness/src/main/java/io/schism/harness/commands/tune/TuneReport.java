@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine a note about the test machine, or empty
  */
 record TuneReport(Recommendation recommendation, Way way, String software, String machine) {
-    /** The number of failovers below which p90 equals the maximum. */
+    /** The minimum sample size for p90 failover time. With fewer failovers, p90 is just the maximum. */
     private static final int MIN_SAMPLES_FOR_P90 = 10;
 
     /** Configuration lines that the user can copy. */
@@ -254,7 +254,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
                 + " simulated, calibrated with "
                 + Formats.count(recommendation.measured().get(0).lost().size(), "failover") + ". "
                 + describeConsistency(recommendation.measured().stream()
-                        // The summary already reports a violation at the chosen setting.
+                        // Omit a consistency violation of the recommended setting, which the summary already reports.
                         .filter(each -> !each.isEmpty()
                                 && !(each.violatesConsistency()
                                         && recommendation

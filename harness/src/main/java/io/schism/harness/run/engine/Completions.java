@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of completed calls from the workers to the engine, bounded by the number of workers. Any thread may add,
- * one thread at a time may poll, and only one thread may wait.
+ * The queue that passes completed calls from the workers to the engine. It holds at most one call per worker. Any
+ * thread may add, one thread at a time may poll, and only one thread may wait.
  */
 final class Completions {
     private final ConcurrentLinkedQueue<PendingCall> queue = new ConcurrentLinkedQueue<>();

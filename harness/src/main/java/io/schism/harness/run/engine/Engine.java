@@ -33,8 +33,8 @@ public final class Engine implements AutoCloseable {
     /** The interval between checks for timed-out calls, in nanoseconds. */
     private static final long CHECK_NANOS = 5_000_000;
     /**
-     * The maximum number of timed-out calls that may still be blocked. Beyond it the phase ends, before those calls
-     * exhaust the machine's threads.
+     * The maximum number of timed-out calls whose threads are still blocked. If there are more, the phase ends before
+     * they exhaust the machine's threads.
      */
     private static final int ABANDONED_LIMIT = 4_000;
     /** The timeout for closing all clients. */
@@ -175,7 +175,7 @@ public final class Engine implements AutoCloseable {
     private void advanceFromWorker() {
         while (!completions.isEmpty()) {
             if (!lock.tryLock()) {
-                // The lock holder checks the queue again after releasing the lock.
+                // Another thread holds the engine's lock. It checks the completion queue again after unlocking.
                 completions.wake();
                 return;
             }
@@ -323,7 +323,8 @@ public final class Engine implements AutoCloseable {
     /**
      * Abandons the calls that have timed out.
      *
-     * @param drainDeadline a common deadline that overrides any later deadline of a call; 0 for none
+     * @param drainDeadline the time at which all remaining calls are abandoned, even if they have not timed out; 0 for
+     *     none
      */
     private void abandonOverdue(long drainDeadline) {
         long now = context.time();

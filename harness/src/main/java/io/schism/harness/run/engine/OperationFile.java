@@ -54,7 +54,8 @@ final class OperationFile implements Closeable {
             OperationJson.write(generator, operation);
             generator.flush();
         } catch (IllegalArgumentException e) {
-            // The value cannot be serialized. Write the operation without it, so that the file keeps every index.
+            // The value cannot be serialized. Write the operation without it, so that no operation is missing from the
+            // file.
             problem =
                     "operation " + operation.index() + " (" + operation.f() + ") cannot be written: " + e.getMessage();
             generator = json.createGenerator(lines).setRootValueSeparator(null);

@@ -15,7 +15,10 @@ public record PhaseEnd(Reason reason, Optional<String> problem) {
         EXHAUSTED,
         /** {@link Engine#stop} was called. */
         STOPPED,
-        /** The generator failed, or too many client calls never returned. The history until then is sound. */
+        /**
+         * The generator failed, or too many client calls never returned. The history recorded so far can still be
+         * checked.
+         */
         BROKEN
     }
 }

@@ -188,7 +188,10 @@ public final class Recorder implements AutoCloseable {
         }
     }
 
-    /** Waits for operations to write; empty after {@link #close}. */
+    /**
+     * Waits for the next batch of unwritten operations. Returns an empty list once the recorder is closed and all are
+     * written.
+     */
     private List<Operation> nextBatch() throws InterruptedException {
         synchronized (lock) {
             while (operations.size() == written && !closed) {

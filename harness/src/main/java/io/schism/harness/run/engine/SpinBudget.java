@@ -7,7 +7,7 @@ package io.schism.harness.run.engine;
 final class SpinBudget {
     private static final int MAX_SPINS = 2_000;
     private static final int MIN_SPINS = 50;
-    /** Spinning is cheaper than a sleep that is shorter than this, in nanoseconds. */
+    /** The park time, in nanoseconds, below which spinning would have been cheaper than parking. */
     private static final long SHORT_SLEEP = 50_000;
 
     private int spins;
@@ -17,12 +17,12 @@ final class SpinBudget {
         return spins;
     }
 
-    /** Raises the limit after spinning succeeded. */
+    /** Raises the spin limit after a wait ended while the thread was still spinning. */
     void found() {
         spins = Math.min(MAX_SPINS, Math.max(MIN_SPINS, spins * 2));
     }
 
-    /** Adjusts the limit after the thread parked for the given time. */
+    /** Raises the spin limit if the thread parked only briefly, and lowers it otherwise. */
     void slept(long nanos) {
         if (nanos < SHORT_SLEEP) {
             found();

@@ -49,7 +49,7 @@ final class Worker implements Runnable {
         thread.interrupt();
     }
 
-    /** Ends the thread if it is still in the given call; it may have returned and started another call. */
+    /** Ends the thread only if it is still executing the given call. The worker may have moved on to another call. */
     synchronized void retireFrom(PendingCall call) {
         if (current == call) {
             retire();

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker pool. It has one thread per pending call, so calls never wait for each other. Waking a worker costs more
- * than a short call, so the engine wakes one only if too few are awake. The engine calls the methods above the divider
- * comment, and the workers call those below it.
+ * The pool of threads that perform client calls. It has one thread per pending call, so calls never wait for each
+ * other. Waking a worker costs more than a short call, so the engine wakes one only if too few are awake. The engine
+ * calls the methods up to the comment "Methods that the workers call".
  */
 final class Workers {
     private final Workload workload;
@@ -43,7 +43,10 @@ final class Workers {
         this.afterCall = afterCall;
     }
 
-    /** Queues a call. The call may wait for a worker that is about to finish; {@link #serveAll} bounds that wait. */
+    /**
+     * Queues a call. One call may stay queued without waking a worker, since a busy worker may be about to finish;
+     * {@link #serveAll} bounds that wait.
+     */
     void dispatch(PendingCall call) {
         calls.add(call);
         if (queued.incrementAndGet() > polling.get() + 1) {

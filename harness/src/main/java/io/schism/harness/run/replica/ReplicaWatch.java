@@ -95,7 +95,7 @@ public final class ReplicaWatch implements AutoCloseable {
         }
     }
 
-    /** Returns a checker for the observations so far. */
+    /** Returns a checker of the node statuses and state hashes collected so far. */
     public Checker checker() {
         synchronized (observations) {
             return new ReplicaConsistency(observations);
@@ -143,8 +143,8 @@ public final class ReplicaWatch implements AutoCloseable {
     }
 
     /**
-     * Fetches the state hashes at a revision. Returns true if every node returned a hash and all hashes start at the
-     * same compaction revision, which makes them comparable.
+     * Fetches each node's state hash at a revision. Returns true if every node returned a hash and all nodes are
+     * compacted to the same revision, which makes the hashes comparable.
      */
     private boolean fetchComparableHashes(long revision, Map<Node, NodeStatus> statuses) {
         Map<Node, Long> bases = NodePoll.query(nodes, node -> {
@@ -196,8 +196,8 @@ public final class ReplicaWatch implements AutoCloseable {
     /** Polls one node and records its responses. Not thread-safe. */
     static final class NodeWatch implements AutoCloseable {
         /**
-         * The maximum number of status requests while the applied index exceeds the commit index, which can happen
-         * because a status response is not atomic.
+         * The maximum number of attempts to get a consistent node status. A status response is not atomic, so it can
+         * show an applied index above the commit index.
          */
         private static final int STATUS_ATTEMPTS = 3;
 
@@ -237,8 +237,8 @@ public final class ReplicaWatch implements AutoCloseable {
         }
 
         /**
-         * Records the state hash at a revision. Returns the compaction revision at which the hash starts, or empty if
-         * there is no hash.
+         * Records the node's state hash at a revision. Returns the node's compaction revision, where the hashed range
+         * starts, or empty if there is no hash.
          */
         Optional<Long> copy(long revision, boolean quiescent) {
             long requestTime = nanos.getAsLong();
