@@ -90,7 +90,10 @@ public enum Coverage {
         return plural;
     }
 
-    /** Returns the label that follows this count: {@code leader change} for 1, otherwise the plural. */
+    /**
+     * Returns the label to print after this count: the singular, such as {@code leader change}, for 1, otherwise the
+     * plural.
+     */
     public String label(long count) {
         return count == 1 ? singular : plural;
     }

@@ -10,8 +10,9 @@ public final class FaultSkippedException extends FaultException {
     }
 
     /**
-     * Returns the exception to throw for an injection that the cluster refused. The fault counts as skipped only if its
-     * rollback succeeded; otherwise the change may still take effect, and the failure is returned as it is.
+     * Returns the exception to throw for an injection that the cluster refused. If the rollback succeeded, this is a
+     * {@code FaultSkippedException}. Otherwise the change may still take effect, so {@code rejection} is returned
+     * unchanged.
      *
      * @see FaultException#rollBack
      */

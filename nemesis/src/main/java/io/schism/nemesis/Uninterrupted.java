@@ -4,8 +4,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Runs the rollback of a failed injection on a separate thread. An injection that times out is interrupted, and a
- * rollback on that thread would fail as soon as it tried to acquire a lock.
+ * Runs the rollback of a failed injection on a separate thread. When an injection times out, its thread is interrupted,
+ * so a rollback on the same thread would fail as soon as it tried to acquire a lock.
  */
 public final class Uninterrupted {
     private Uninterrupted() {}

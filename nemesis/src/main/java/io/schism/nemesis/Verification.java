@@ -16,8 +16,8 @@ import java.util.Map;
  */
 public record Verification(boolean verified, boolean idle, String message, Map<String, Object> measurements) {
     /**
-     * The key under which a power failure records the nanoseconds from blocking fsync on all targets until the fault
-     * was verified.
+     * The key in {@link #measurements} under which a power failure records the nanoseconds from the moment fsync was
+     * blocked on all targets until the fault was verified.
      */
     public static final String UNSYNCED_FOR = "unsyncedNanos";
 

@@ -26,8 +26,8 @@ class SeededBugDetectionTest {
     Path runs;
 
     /**
-     * Sends reads through the Raft log, because Ratis's linearizable reads can be stale ({@code ./schism bugs
-     * ratis-linearizable-reads}).
+     * The control run for Ratis. It sends reads through the Raft log, because even Ratis's linearizable read mode can
+     * return stale values (see {@code ./schism bugs ratis-linearizable-reads}).
      */
     @Test
     void passesRatisWithReadsThroughTheLog() throws Exception {
@@ -78,8 +78,8 @@ class SeededBugDetectionTest {
     }
 
     /**
-     * Returns a run that drops the leader's inbound traffic and then isolates the leader. Random faults cause too few
-     * stale reads on a slow machine.
+     * Returns the options of a Ratis run that drops the leader's inbound traffic and then isolates the leader. The
+     * fault plan is fixed, because random faults cause too few stale reads on a slow machine.
      */
     private RunOptions ratis(String read) {
         return RunConfiguration.builder()

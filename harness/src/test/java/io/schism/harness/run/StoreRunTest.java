@@ -39,7 +39,10 @@ class StoreRunTest {
         assertThat((Long) replay.details().get("responses")).isPositive();
     }
 
-    /** No fault is needed, because the harness delays the replication traffic of one node at a time. */
+    /**
+     * Stale reads occur without any fault, because runs of the store workload delay the replication traffic of one node
+     * at a time.
+     */
     @ParameterizedTest
     @CsvSource({"ratis, stale", "etcd, serializable"})
     void detectsStaleLocalReads(String system, String read) {

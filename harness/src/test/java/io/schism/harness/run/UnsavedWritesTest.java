@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In these tests, fsync blocks from time 100 and the nodes are dead at time 400. */
+/**
+ * Tests the detection of writes that were acknowledged without fsync. In the simulated power failure, fsync blocks from
+ * time 100 and the nodes are dead at time 400.
+ */
 class UnsavedWritesTest {
     private static final List<Node> NODES = List.of(new Node("n1"), new Node("n2"));
 

@@ -26,7 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Keeps the schema of {@code verdict.json} in step with the code. Tests that run clusters validate their own output.
+ * Checks that the published schema of {@code verdict.json} matches the code. The verdict files of real runs are
+ * validated by the tests that run clusters.
  */
 class VerdictSchemaTest {
     private static final String PAGE = "reference/run-directory.md";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class DistributionTest {
     @Test
     void boundsMedianOfTwentySamplesByRanksSixAndFifteen() {
-        // Ranks from the sign test table for 20 samples at 95% confidence.
+        // The sign test table gives ranks 6 and 15 as the 95% confidence interval for the median of 20 samples.
         assertThat(upTo(20).interval(50)).hasToString("6 ms to 15 ms");
     }
 

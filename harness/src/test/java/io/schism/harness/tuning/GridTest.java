@@ -30,7 +30,10 @@ class GridTest {
         assertThat(GRID.best(PAUSE)).contains(BEST);
     }
 
-    /** A setting that tolerates 340 ms leaves too little margin for pauses of 335 ms. */
+    /**
+     * For pauses of 335 ms, the best timeouts tolerate only 340 ms. That margin is too small, so slower timeouts are
+     * recommended.
+     */
     @Test
     void recommendsWithAMargin() {
         assertThat(GRID.best(Duration.ofMillis(335))).contains(BEST);

@@ -33,7 +33,7 @@ class SessionCheckTest {
 
     @Test
     void accountsForMinimumTtl() {
-        // Given a lease of 1 s in a cluster that grants none below 2 s
+        // Given a requested TTL of 1 s in a cluster whose minimum TTL is 2 s
         Duration pause = Duration.ofMillis(1500);
 
         // Then
@@ -44,7 +44,7 @@ class SessionCheckTest {
 
     @Test
     void simulatesFractionOfExpiredSessions() {
-        // The last keep-alive is up to a third of the TTL old, so this pause expires half of the leases.
+        // The last keep-alive is up to 2 s old (a third of the 6 s TTL), so a 5 s pause expires half of the leases.
         assertThat(check(6, 5).simulated(result(0, 40), 1)).isBetween(0.45, 0.55);
         assertThat(check(6, 3).simulated(result(0, 40), 1)).isZero();
         assertThat(check(6, 7).simulated(result(0, 40), 1)).isEqualTo(1);
@@ -80,7 +80,10 @@ class SessionCheckTest {
         }
     }
 
-    /** Repeats the measurement until a client obtains its lease before the disruption, even on a slow machine. */
+    /**
+     * Measures lease expirations. Repeats until at least one client obtained its lease before the disruption, which can
+     * take several attempts on a slow machine.
+     */
     private static Expirations measureExpirations(
             KeepAliveClients clients, int session, Duration pause, Disruption disruption) {
         while (true) {

@@ -42,7 +42,7 @@ class TrialLogTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void resumesInterruptedMeasurement() throws IOException {
-        // Given a search that has spent its budget
+        // Given a tuning search that has used up its time budget
         Duration budget = Duration.ofHours(1);
         Path previous = Files.createDirectory(directory.resolve("1-100-1000"));
         for (int i = 1; i <= 6; i++) {

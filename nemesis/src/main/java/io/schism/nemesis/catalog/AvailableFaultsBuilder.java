@@ -93,8 +93,9 @@ final class AvailableFaultsBuilder {
     }
 
     /**
-     * Returns whether to include a variant when {@code --faults} names only its family. If {@code --targets} is given,
-     * it decides for variants with a fixed target, such as {@code kill@leader}. Otherwise the intensity decides.
+     * Returns whether to include a variant when {@code --faults} names only its family. A variant with a fixed target,
+     * such as {@code kill@leader}, is included if {@code --targets} lists that target. Without {@code --targets}, and
+     * for all other variants, {@code --intensity} decides.
      */
     private boolean includedByDefault(Item item, FaultVariant variant) {
         boolean mustBeNamed = selection.everything()

@@ -96,7 +96,7 @@ public final class FaultCatalog {
         return FaultSelection.parse(this, Aliases.faults(list));
     }
 
-    /** Returns the controls that the selected faults may need. */
+    /** Returns the controls, such as network or process control, that injecting the selected faults may need. */
     public Set<Control<?>> needs(FaultSelection selection) {
         return needs(selection.items().stream()
                 .flatMap(item -> family(item.fault()).variants().stream()
@@ -104,7 +104,7 @@ public final class FaultCatalog {
                                 item.variant().isEmpty() || item.variant().get().equals(variant.name()))));
     }
 
-    /** Returns the controls that the plan's faults need. */
+    /** Returns the controls, such as network or process control, that injecting the plan's faults needs. */
     public Set<Control<?>> needs(Plan plan) {
         return needs(plan.faults().stream().map(fault -> variant(fault.fault(), fault.variant())));
     }
@@ -136,7 +136,8 @@ public final class FaultCatalog {
     }
 
     /**
-     * Runs {@link #check(Plan)} and also checks that the controls support every fault.
+     * Runs {@link #check(Plan)} and also checks that the run's environment and system provide the controls that every
+     * fault needs.
      *
      * @throws IllegalArgumentException for the first invalid or unsupported fault
      */

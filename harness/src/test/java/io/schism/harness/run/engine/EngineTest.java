@@ -72,7 +72,7 @@ class EngineTest {
             }
             return Outcome.ok(null);
         });
-        // When each thread makes five calls, so that calls follow the one that timed out
+        // When each thread makes five calls, so that it keeps calling after its first call times out
         Generator five = Generators.limit(5, Generators.repeat(random -> WRITE));
         Run run = drive(workload, options(2), Generators.eachThread(five));
         // Then
@@ -99,7 +99,7 @@ class EngineTest {
 
     @Test
     void backsOffProcessWhoseNodeRefusesCalls() throws IOException {
-        // Given five processes: the first is refused at once, the others are slow
+        // Given five processes: the calls of the first are refused immediately, and those of the others are slow
         ScriptedWorkload workload = new ScriptedWorkload(operation -> {
             if (operation.process() == 0) {
                 throw new StoreException(StoreException.Kind.NOT_SENT, "connection refused", null);
@@ -128,7 +128,7 @@ class EngineTest {
 
     @Test
     void abandonsACallThatNeverReturnsAndIgnoresItsLateOutcome() throws IOException {
-        // Given a first call that returns only when its client is closed, too late to count
+        // Given a first call that returns only when its client is closed, after the engine has abandoned the call
         CountDownLatch closed = new CountDownLatch(1);
         ScriptedWorkload workload = new ScriptedWorkload(
                 operation -> {

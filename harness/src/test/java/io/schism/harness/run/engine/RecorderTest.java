@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class RecorderTest {
-    /** The maximum span of history that a kill may lose, in nanoseconds. */
+    /** The maximum span of history that may be lost when the recording process is killed, in nanoseconds. */
     private static final long MAX_LOSS_NANOS = 100_000_000;
 
     @TempDir
@@ -109,7 +109,8 @@ class RecorderTest {
 
     @Test
     void losesAtMost100MillisWhenKilled() throws Exception {
-        // Retry, because a busy machine may starve the writer thread. A slow recorder fails every attempt.
+        // Retry, because a busy machine may starve the writer thread. A recorder that really flushes too late still
+        // fails every attempt.
         long lost = Long.MAX_VALUE;
         for (int attempt = 0; attempt < 3 && lost > MAX_LOSS_NANOS; attempt++) {
             lost = Math.min(lost, lostWhenKilled(directory.resolve("killed-" + attempt + ".jsonl")));
@@ -118,8 +119,8 @@ class RecorderTest {
     }
 
     /**
-     * Returns the nanoseconds between the last operation in the file and the last one that the killed recorder
-     * reported.
+     * Kills a process while it records a history. Returns the nanoseconds between the last operation in the history
+     * file and the last operation that the process printed.
      */
     private static long lostWhenKilled(Path file) throws IOException, InterruptedException {
         Process victim = new ProcessBuilder(

@@ -6,7 +6,10 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 
-/** A program that records and reports its progress until {@link RecorderTest} kills it. */
+/**
+ * A program that records a history and prints the index and time of its latest operation, until {@link RecorderTest}
+ * kills it.
+ */
 final class RecorderVictim {
     private RecorderVictim() {}
 

@@ -127,7 +127,10 @@ class CorruptedReplicaTest {
         }
     }
 
-    /** Sets etcd's consistent index, so that it skips the entries up to that index on restart. */
+    /**
+     * Overwrites the consistent index in etcd's database file, so that the member skips the log entries up to that
+     * index on restart.
+     */
     private static void skipUntil(long index, Path database) throws IOException {
         byte[] name = "consistent_index".getBytes(StandardCharsets.US_ASCII);
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(database));
@@ -160,7 +163,7 @@ class CorruptedReplicaTest {
         }
     }
 
-    /** Polls the replicas, runs the final comparison and checks the recorded observations. */
+    /** Collects the replicas' state hashes and checks them for divergence. */
     private CheckResult check(TestedSystem system, LocalEnvironment nodes, String name) throws IOException {
         Readiness.await(nodes, system, START_TIMEOUT);
         Path file = directory.resolve(name + ".jsonl");
@@ -186,7 +189,7 @@ class CorruptedReplicaTest {
         return text(file).contains(ORIGINAL_VALUE);
     }
 
-    /** Replaces the value in the file with another of the same length. */
+    /** Replaces {@link #ORIGINAL_VALUE} in the file with a different value of the same length. */
     private static void corrupt(Path file) throws IOException {
         String text = text(file);
         assertThat(text).contains(ORIGINAL_VALUE);

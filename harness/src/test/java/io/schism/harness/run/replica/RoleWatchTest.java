@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the parsing of real log lines. */
+/** Tests how Raft role changes and their timestamps are read from node logs, using real log lines. */
 class RoleWatchTest {
     private static final String ETCD =
             "{\"level\":\"info\",\"ts\":\"2026-12-17T11:54:00.699Z\",\"caller\":\"raft/raft.go:771\",\"msg\":\"abc350011824db8f became leader at term 4\"}";

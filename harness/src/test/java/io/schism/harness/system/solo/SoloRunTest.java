@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a system unknown to the other packages can be run, subjected to faults and checked. */
+/**
+ * Tests that an external system, which the harness's own code never refers to, can be run, subjected to faults and
+ * checked.
+ */
 @Timeout(180)
 class SoloRunTest {
     @TempDir

@@ -51,7 +51,7 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         /** Returns this node's view of the member list. */
         List<Node> listMembers(C node);
 
-        /** Asks the leader to apply the change in one step, and blocks until it is committed. */
+        /** Asks the leader to apply the membership change in one step, and blocks until it is committed. */
         void change(C leader, Change change);
 
         /** Returns whether the node responds, even if it is not a member yet. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A session composed of capability objects. */
+/** A session that delegates each capability, such as leases or watches, to a separate object. */
 public final class CompositeSession implements Session {
     private final Runnable onClose;
     private final List<Object> capabilities;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Deletes the data of nodes, but only while they are not members. Thread-safe. */
+/** Deletes the data of nodes, but only while they are removed from the cluster. Thread-safe. */
 public final class MemberData {
     private final Optional<Provisioning> provisioning;
     /** Bytes deleted so far for each node that is currently not a member. */
@@ -16,7 +16,7 @@ public final class MemberData {
     /**
      * Creates an instance for one environment.
      *
-     * @param provisioning the environment's provisioning, or empty if it has none
+     * @param provisioning the environment's control for adding nodes and managing their data, or empty if it has none
      */
     public MemberData(Optional<Provisioning> provisioning) {
         this.provisioning = provisioning;
@@ -35,7 +35,7 @@ public final class MemberData {
     }
 
     /**
-     * Returns the provisioning that adds nodes and manages their data.
+     * Returns the environment's control for adding nodes and managing their data.
      *
      * @throws FaultException if {@link #unsupportedReason()} is not empty
      */

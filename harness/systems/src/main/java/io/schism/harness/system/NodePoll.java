@@ -67,7 +67,7 @@ public final class NodePoll {
         }
     }
 
-    /** Returns the most frequent node. Ties go to the first by name. */
+    /** Returns the node that is most often reported as leader. Ties go to the first by name. */
     static Optional<Node> mostFrequent(Collection<Node> reportedLeaders) {
         Map<Node, Long> counts =
                 reportedLeaders.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));

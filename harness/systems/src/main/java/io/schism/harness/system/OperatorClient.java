@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 public final class OperatorClient<C extends OperatorClient.Connection> {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     /**
-     * Timeout of one slow request. It exceeds a node's own timeout for a membership change, including catch-up of a new
-     * member, so that the node reports the outcome.
+     * Timeout of one slow request, such as a membership change. It exceeds the node's own timeout for that change,
+     * including catch-up of a new member, so that the node reports the outcome before the call times out.
      */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
 
@@ -63,9 +63,9 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     /** Finds a node that can reach a quorum. */
     public interface QuorumFinder<C extends Connection> {
         /**
-         * Returns the node to send the request to, or empty if there is none.
+         * Returns a node that can reach a quorum, or empty if there is none.
          *
-         * @param avoided returned only if no other node qualifies
+         * @param avoided a node to return only if no other node qualifies
          */
         Optional<Node> find(OperatorClient<C> operator, Node avoided);
 
@@ -174,7 +174,7 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
         }
     }
 
-    /** Polls a starting node until the check returns true. Returns false if the node dies or a minute passes. */
+    /** Polls a starting node until {@code request} returns true. Returns false if the node dies or a minute passes. */
     public boolean awaitServing(Node node, Function<C, Boolean> request) {
         long end = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!query(node, request).orElse(false)) {

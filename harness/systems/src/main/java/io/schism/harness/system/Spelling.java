@@ -12,7 +12,7 @@ public final class Spelling {
 
     /**
      * Returns a suffix for an "unknown name" error: the closest match, if there is a plausible one, and all valid
-     * names. A long list of names is omitted after a match.
+     * names. If there is a match and the list of names is long, the list is omitted.
      */
     public static String hint(String input, Collection<String> names) {
         String all = String.join(", ", names);

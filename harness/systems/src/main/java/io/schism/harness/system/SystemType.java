@@ -45,7 +45,10 @@ public interface SystemType {
         return Workloads.all();
     }
 
-    /** Returns the workloads that the {@code nightly} command runs by default: all that a correct system passes. */
+    /**
+     * Returns the workloads that the {@code nightly} command runs by default: all except the teaching examples, which
+     * even a correct system can fail.
+     */
     default List<SessionWorkload> nightlyWorkloads() {
         return workloads().stream()
                 .filter(workload -> !workload.description().lesson())
@@ -94,7 +97,7 @@ public interface SystemType {
 
     /**
      * Returns settings under which a node that is down for a few seconds needs a snapshot to catch up. Runs with
-     * targeted faults apply them.
+     * {@code --faults targeted} apply these settings.
      */
     default Map<String, String> frequentSnapshotSettings() {
         return Map.of();
@@ -124,7 +127,9 @@ public interface SystemType {
         return workload.defaultProcessesPerNode();
     }
 
-    /** Returns the shape of the transactions that clients generate under these settings. */
+    /**
+     * Returns the limits on generated transactions (length, number of keys and writes per key) under these settings.
+     */
     default TransactionShape transactions(Map<String, String> settings) {
         return TransactionShape.DEFAULT;
     }
@@ -140,8 +145,8 @@ public interface SystemType {
     }
 
     /**
-     * Returns a one-line reason if this binary or version is unsupported. Empty if it is supported, or if
-     * {@link #create} reports the problem.
+     * Returns a one-line reason if this binary or version is unsupported. Returns empty if it is supported, or if the
+     * problem is left for {@link #create} to report.
      */
     default Optional<String> unsupportedReason(String program) {
         return Optional.empty();
@@ -185,14 +190,17 @@ public interface SystemType {
     }
 
     /**
-     * Returns the binaries installed on this machine, as values for {@link SystemOptions#program}. An empty element
-     * stands for the default.
+     * Returns the system's binaries that are installed on this machine, as values for {@link SystemOptions#program}. An
+     * empty element stands for the default binary.
      */
     default List<Optional<String>> programs() {
         return List.of(Optional.empty());
     }
 
-    /** Returns the local binaries to copy into the harness image, keyed by their path in the image. */
+    /**
+     * Returns the local binaries to copy into the container image that runs the harness itself, keyed by their path in
+     * that image.
+     */
     default Map<String, Path> harnessImageBinaries() {
         return Map.of();
     }

@@ -43,7 +43,8 @@ public interface TestedSystem extends Launcher {
     /**
      * Returns the specification for building the node image.
      *
-     * @param program the binary to include, as named by {@link #launch}; empty for the one that nodes start with
+     * @param program the binary to include, as named in the command that {@link #launch} returns; empty for the binary
+     *     that nodes initially run
      * @throws EnvironmentException if the image cannot be built on this machine
      */
     default ImageSpec imageSpec(Optional<String> program) {
@@ -72,7 +73,7 @@ public interface TestedSystem extends Launcher {
     }
 
     /**
-     * Returns how many plain TCP peer ports each node opens; 0 for most systems.
+     * Returns how many additional ports each node opens for peers that connect with plain TCP; 0 for most systems.
      *
      * @see io.schism.harness.environment.NodeConfig#peerPorts
      */

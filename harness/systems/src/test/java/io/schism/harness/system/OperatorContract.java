@@ -137,8 +137,9 @@ public abstract class OperatorContract {
                 .orElseThrow();
 
         Await.until(next + " leads", START_TIMEOUT, () -> {
-            // Ratis updates a follower's match index only from responses to new entries. If the last response was lost,
-            // an idle leader never considers that follower up to date.
+            // Keep writing, because Ratis updates a follower's match index only from responses to new entries. If the
+            // last response was lost, an idle leader never considers that follower up to date and cannot transfer
+            // leadership to it.
             put("busy", "1");
             try {
                 admin.transferLeadership(next);
@@ -167,7 +168,7 @@ public abstract class OperatorContract {
         assertThat(read(environment.nodes().get(2), "old")).contains("v19");
     }
 
-    /** Returns a regular expression for the expected result of the action. */
+    /** Returns a regular expression for the result message that this system returns for the admin action. */
     protected abstract String expectedResultPattern(Action action);
 
     private void put(String key, String value) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * would use more CPU than the requests. Thread-safe.
  */
 final class SharedConnection {
-    /** The connection that new users receive for each peer. Guarded by itself. */
+    /** The current connection to each node, which {@link #acquire} hands out. Guarded by the map's own monitor. */
     private static final Map<Peer, SharedConnection> CURRENT = new HashMap<>();
 
     private final Peer peer;
@@ -50,8 +50,8 @@ final class SharedConnection {
     }
 
     /**
-     * Stops handing this connection to new users, because a call timed out. After a partition heals, TCP retransmission
-     * backoff can stall an existing connection for seconds.
+     * Stops handing this connection to new users. Called when a call times out, because TCP retransmission backoff can
+     * stall an existing connection for seconds after a partition heals.
      */
     void retire() {
         synchronized (CURRENT) {

@@ -36,7 +36,8 @@ enum EtcdFeature {
     }
 
     /**
-     * Parses the syntax of etcd's own flag, such as {@code FastLeaseKeepAlive=false,InitialCorruptCheck=true}.
+     * Parses a value in the syntax of etcd's {@code --feature-gates} flag, such as
+     * {@code FastLeaseKeepAlive=false,InitialCorruptCheck=true}.
      *
      * @throws IllegalArgumentException if a gate is unknown or a value is not {@code true} or {@code false}
      */

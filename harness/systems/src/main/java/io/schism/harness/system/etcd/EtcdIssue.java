@@ -58,8 +58,8 @@ enum EtcdIssue {
     }
 
     /**
-     * Returns the issues that a run checks for: those that do not affect this version, plus those that the user
-     * enabled.
+     * Returns the issues that clients may trigger in a run: those that do not affect this etcd version, plus those that
+     * the user enabled.
      */
     static Set<EtcdIssue> checkedIssues(EtcdVersion version, Set<EtcdIssue> enabledByUser) {
         Set<EtcdIssue> checkedIssues = EnumSet.noneOf(EtcdIssue.class);
@@ -85,7 +85,10 @@ enum EtcdIssue {
                 .isPresent();
     }
 
-    /** Returns the client feature that is enabled when this issue is checked for. */
+    /**
+     * Returns the client feature that can trigger this issue, if any. Clients use the feature only if the issue is
+     * among the {@link #checkedIssues}.
+     */
     Optional<Feature> extra() {
         return extra;
     }

@@ -154,7 +154,10 @@ final class EtcdLeases implements Leases {
         }
     }
 
-    /** Returns the common term and the highest revision of the headers. The term is 0 if their terms differ. */
+    /**
+     * Merges the response headers of a batch into one, with their highest revision and their common Raft term. The term
+     * is 0 if the terms differ.
+     */
     private static Header summarize(List<ResponseHeader> headers) {
         LongSummaryStatistics terms =
                 headers.stream().mapToLong(ResponseHeader::getRaftTerm).summaryStatistics();

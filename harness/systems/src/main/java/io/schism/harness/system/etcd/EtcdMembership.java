@@ -26,7 +26,10 @@ import java.util.stream.Collectors;
  */
 final class EtcdMembership implements MembershipControl {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
-    /** Timeout for promotion, which etcd allows once the learner has 90% of the leader's log. */
+    /**
+     * Timeout for promoting a learner to a voting member, which etcd allows once the learner has 90% of the leader's
+     * log.
+     */
     private static final Duration PROMOTE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
@@ -36,7 +39,7 @@ final class EtcdMembership implements MembershipControl {
     private final Function<NodeConfig, String> peerUrl;
     private final MemberData data;
 
-    /** Creates the control; {@code peerUrl} returns the peer URL that a node advertises. */
+    /** Creates the membership control; {@code peerUrl} returns the peer URL that a node advertises. */
     EtcdMembership(OperatorClient<PinnedChannel> operator, EtcdRoster roster, Function<NodeConfig, String> peerUrl) {
         this.operator = operator;
         this.roster = roster;

@@ -51,11 +51,12 @@ final class EtcdReplica implements Replica {
     }
 
     /**
-     * Returns an applied index together with the revision after exactly that entry.
+     * Returns the member's applied index and the store revision that results from applying the log up to exactly that
+     * index.
      *
      * <p>Starts with a linearizable read, which waits for log replay: after a restart, the store can be ahead of its
-     * applied index. Then two consecutive Status responses must have the same applied index, and the commit index of
-     * the second must equal that index. etcd reads revision, commit index and applied index in that order, so the
+     * applied index. Then polls Status until two consecutive responses have the same applied index, and the commit
+     * index of the second equals that index. etcd reads revision, commit index and applied index in that order, so the
      * revision in the second response belongs to that applied index.
      */
     @Override

@@ -27,7 +27,7 @@ final class EtcdSnapshots implements SnapshotControl {
     private final Function<NodeConfig, String> peerUrl;
 
     /**
-     * Creates the control for one cluster.
+     * Creates the snapshot control for one cluster.
      *
      * @param initialCluster the {@code --initial-cluster} value of the original members
      * @param peerUrl returns the peer URL that a node advertises

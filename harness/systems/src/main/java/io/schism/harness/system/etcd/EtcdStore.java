@@ -163,8 +163,8 @@ final class EtcdStore implements RevisionedStore {
             // etcd indexes single-key and range watches separately, so create both kinds.
             watches.add(watch(i % 2 == 0 ? KeyRange.one("idle" + i) : KeyRange.prefix("idle" + i), from, false));
         }
-        // Vary the position of the requested watch among the idle watches, so that the requested one can be the watch
-        // that exceeds a limit on the number of watches.
+        // Insert the real watch at a varying position among the idle ones. If etcd mishandles the watches beyond some
+        // count, the real watch is then sometimes among them.
         watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
         return toWatchStream(GrpcWatchStream.open(channel, watches));
     }

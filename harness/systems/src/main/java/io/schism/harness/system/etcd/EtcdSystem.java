@@ -74,9 +74,9 @@ final class EtcdSystem implements TestedSystem {
     /** The oldest version that any member may run during this run. */
     private final EtcdVersion oldest;
 
-    /** The {@code kube-apiserver} binary, if API servers run in front of the members. */
+    /** The {@code kube-apiserver} binary, if Kubernetes API servers run in front of the members. */
     private final Optional<Path> apiServer;
-    /** The directory for API server logs, set by {@link #prepare}. */
+    /** The directory for the logs of the Kubernetes API servers, set by {@link #prepare}. */
     private volatile Path logs = Path.of("nodes");
 
     private @Nullable ApiServers apiServers;
@@ -175,8 +175,8 @@ final class EtcdSystem implements TestedSystem {
     }
 
     /**
-     * Staggers the first starts, because a new member queries its peers, and blocks for a second on a peer that listens
-     * but does not respond yet.
+     * Returns the delay between the initial starts of the members. A new member queries its peers, and blocks for a
+     * second on a peer that listens but does not respond yet.
      */
     @Override
     public Duration startInterval() {
@@ -239,8 +239,8 @@ final class EtcdSystem implements TestedSystem {
     }
 
     /**
-     * Returns the API servers, starting them on first use. That happens after a member has responded, because an API
-     * server exits if etcd is unavailable.
+     * Returns the Kubernetes API servers, starting them on first use. First called after an etcd member has responded,
+     * because an API server exits if etcd is unavailable.
      */
     private synchronized ApiServers apiServers(Path program, Environment environment) {
         if (apiServers == null) {
@@ -258,7 +258,10 @@ final class EtcdSystem implements TestedSystem {
         return Optional.of(new ApiServerProcesses(apiServer.isPresent(), this::startedApiServers));
     }
 
-    /** Shortens the API servers' compaction interval, because the default of five minutes is longer than a run. */
+    /**
+     * Returns the extra flags for the Kubernetes API servers. Unless the run avoids {@link EtcdIssue#COMPACTION}, they
+     * compact etcd every 5 s, because the default of five minutes is longer than a run.
+     */
     private List<String> apiServerFlags() {
         return checkedIssues.contains(EtcdIssue.COMPACTION) ? List.of("--etcd-compaction-interval=5s") : List.of();
     }

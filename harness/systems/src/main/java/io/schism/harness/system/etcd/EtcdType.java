@@ -133,7 +133,8 @@ public final class EtcdType implements SystemType {
     }
 
     /**
-     * Uses a longer timeout with API servers, which wait up to three seconds for their cache before they query etcd.
+     * Returns a longer timeout if clients go through Kubernetes API servers, which wait up to three seconds for their
+     * watch cache before they query etcd.
      */
     @Override
     public Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
@@ -193,7 +194,10 @@ public final class EtcdType implements SystemType {
         return programs;
     }
 
-    /** Returns the etcd on the PATH and all cached releases, at the paths that the image's launcher expects. */
+    /**
+     * Returns the etcd binaries on the PATH and those of all cached releases, keyed by the paths at which the harness
+     * looks for them inside its container image.
+     */
     @Override
     public Map<String, Path> harnessImageBinaries() {
         Map<String, Path> programs = new TreeMap<>();

@@ -44,7 +44,7 @@ final class EtcdUpgrades implements UpgradeControl {
     }
 
     /**
-     * Creates the control and resolves the target release.
+     * Creates the upgrade control and resolves the release to upgrade to.
      *
      * @param selector a version, a path, or {@link #NEWEST}
      */

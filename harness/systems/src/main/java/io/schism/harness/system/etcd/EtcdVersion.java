@@ -68,7 +68,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
                 : Optional.empty();
     }
 
-    /** Returns whether this is the minor version directly after {@code other}. */
+    /** Returns whether this version is exactly one minor version after {@code other}, as 3.6 is after 3.5. */
     boolean follows(EtcdVersion other) {
         return major == other.major && minor == other.minor + 1;
     }

@@ -31,7 +31,7 @@ final class GrpcWatchStream implements AutoCloseable {
 
     private @Nullable StoreException failure;
 
-    /** A message, or the error that ended the stream. */
+    /** A watch response, or the error that ended the stream. */
     private record Signal(
             @Nullable WatchResponse message, @Nullable StoreException end) {}
 
@@ -80,8 +80,8 @@ final class GrpcWatchStream implements AutoCloseable {
     }
 
     /**
-     * Builds a create request. See {@link #open(PinnedChannel, ByteString, ByteString, long, boolean)} for the
-     * parameters.
+     * Builds the request that creates a watch. See {@link #open(PinnedChannel, ByteString, ByteString, long, boolean)}
+     * for the parameters.
      */
     static WatchCreateRequest watch(ByteString key, ByteString end, long from, boolean previous) {
         if (from < 1) {

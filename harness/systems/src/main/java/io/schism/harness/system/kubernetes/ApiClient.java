@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** HTTP client for one API server. Each request is sent once and has a timeout. Thread-safe. */
+/** HTTP client for one Kubernetes API server. Each request is sent once and has a timeout. Thread-safe. */
 final class ApiClient {
     private final HttpClient http;
     private final URI server;

@@ -61,7 +61,10 @@ final class ApiObject {
         return KEY_PREFIX + metadata(object).get("name");
     }
 
-    /** Returns the object's value and mod_revision. The version is 0, because API servers do not report it. */
+    /**
+     * Returns the object's value and mod_revision. The key's version (etcd's count of writes to it) is 0, because API
+     * servers do not report it.
+     */
     static Versioned versioned(Map<?, ?> object) {
         Object value = metadata(object).get("annotations") instanceof Map<?, ?> all ? all.get(VALUE) : null;
         return new Versioned(String.valueOf(value), 0, revision(object));

@@ -25,15 +25,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * One API server on loopback, in front of one etcd member. If it exits, it is restarted after a second, as Kubernetes
- * would do. It needs no privileges. The process and its files are removed when the harness exits, even if the harness
- * is killed. Thread-safe.
+ * One Kubernetes API server on loopback, in front of one etcd member. If the server exits, it is restarted after a
+ * second, as Kubernetes would do. It needs no privileges. The process and its files are removed when the harness exits,
+ * even if the harness is killed. Thread-safe.
  */
 final class ApiServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final String EXIT_MARKER = "the API server exited";
-    /** Number of exits before the first successful readiness check after which the server is considered broken. */
+    /** A server that exits this many times without ever becoming ready is considered broken. */
     private static final int MAX_EXITS = 3;
     /**
      * The shell script that restarts the server whenever it exits, until stdin closes. The shell leads a process group,

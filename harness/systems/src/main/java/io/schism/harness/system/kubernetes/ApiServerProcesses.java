@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Sends signals to API servers. Never signals a process that the harness did not start. Thread-safe.
+ * Kills and pauses Kubernetes API servers by sending them signals. Never signals a process that the harness did not
+ * start. Thread-safe.
  *
  * @param enabled whether the run uses API servers
  * @param servers supplies the servers; empty until they are started

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes, lists and watches objects through one API server. Not thread-safe. */
+/** Writes, lists and watches objects through one Kubernetes API server. Not thread-safe. */
 final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches {
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;

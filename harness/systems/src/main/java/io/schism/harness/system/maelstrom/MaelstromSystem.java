@@ -129,8 +129,8 @@ final class MaelstromSystem implements TestedSystem {
     }
 
     /**
-     * Returns the program's arguments. Those from {@code --arg} may contain spaces and are separated by newlines;
-     * otherwise any whitespace separates arguments.
+     * Splits the arguments setting into the program's arguments. Values from {@code --arg} may contain spaces, so they
+     * are stored separated by newlines. A setting without newlines is split at any whitespace.
      */
     private List<String> arguments() {
         String text = settings.get(MaelstromType.ARGUMENTS);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 record ProtocolChecker(List<Violation> violations, long messages, long lost, List<String> unresponsiveNodes)
         implements Checker {
     /**
-     * Messages per operation above which traffic counts as a message storm. A naive broadcast on 25 nodes needs half as
-     * many.
+     * Messages per operation above which traffic counts as a message storm. For comparison, a naive broadcast on 25
+     * nodes needs about 50.
      */
     private static final double MESSAGE_STORM_THRESHOLD = 100;
 

@@ -23,7 +23,7 @@ final class RatisSnapshots implements SnapshotControl {
     private final Set<Node> joining;
 
     /**
-     * Creates the control.
+     * Creates the snapshot control for one cluster.
      *
      * @param joining the nodes that join an existing cluster on their next start; restoring a node removes it from this
      *     set

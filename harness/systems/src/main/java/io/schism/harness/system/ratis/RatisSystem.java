@@ -189,7 +189,8 @@ final class RatisSystem implements TestedSystem {
 
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
-        // Any successful read counts. Reads fail without a leader and, except in the weak read modes, without a quorum.
+        // The node is healthy if a read succeeds. Reads fail without a leader and, except in the weak read modes,
+        // without a quorum.
         return operator(environment).query(node, deadline, NodeRpc::read).isPresent();
     }
 

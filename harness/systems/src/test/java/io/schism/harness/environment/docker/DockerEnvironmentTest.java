@@ -245,7 +245,8 @@ class DockerEnvironmentTest {
             long lost = 400 - countReceived(link, "for i in {1..400}; do " + send(link) + "; done");
             Link spared = new Link(nodes.get(0), nodes.get(2));
 
-            // Allow five standard deviations either way. The counter also includes the cluster's own packets.
+            // Expect 80 lost datagrams, give or take five standard deviations. loss.affected() can be higher, because
+            // it also counts etcd's own packets.
             assertThat(lost).isBetween(40L, 120L).isLessThanOrEqualTo(loss.affected());
             assertThat(countReceived(spared, "for i in {1..100}; do " + send(spared) + "; done"))
                     .isEqualTo(100);
@@ -264,7 +265,8 @@ class DockerEnvironmentTest {
             long bytes = countReceived(link, floodCommand) * DATAGRAM_BYTES;
             double seconds = (System.nanoTime() - startNanos) / 1e9;
 
-            // Packets still queued at the end are not counted. Bash's SECONDS can shorten the loop by up to 1 s.
+            // The lower bound is loose: packets still queued at the end are not counted, and Bash's SECONDS can shorten
+            // the loop by up to 1 s.
             assertThat(bytes).isBetween(4 * rate / 2L, (long) (65_536 + rate * seconds));
             assertThat(rateLimit.affected() * DATAGRAM_BYTES).isGreaterThan(2 * bytes);
         }

@@ -171,7 +171,10 @@ class PacketShapingTest {
         return CLUSTER.environment().network();
     }
 
-    /** Waits for one response within the limit; a busy machine can delay any single probe. */
+    /**
+     * Probes the link until one round trip takes less than the limit, because a busy machine can delay any single
+     * probe.
+     */
     private static void awaitResponseWithin(Duration limit, Link probed) {
         Await.until(
                 "a response within " + limit,

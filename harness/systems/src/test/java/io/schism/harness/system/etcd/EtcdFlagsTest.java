@@ -76,7 +76,7 @@ class EtcdFlagsTest {
                         "--max-snapshots=2");
     }
 
-    /** Version 3.7 rejects the {@code experimental-} prefix, and 3.5 requires it. */
+    /** etcd 3.7 rejects the {@code experimental-} prefix on these flags, and 3.5 requires it. */
     @ParameterizedTest
     @CsvSource({
         "3.5.36, --snapshot-catchup-entries=10, --experimental-snapshot-catchup-entries=10",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mixes the etcd on the PATH and the newest cached 3.5 in one cluster. */
+/** Tests a cluster whose members run two releases: the etcd on the PATH and the newest cached etcd 3.5. */
 @Timeout(900)
 class EtcdUpgradeTest {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);

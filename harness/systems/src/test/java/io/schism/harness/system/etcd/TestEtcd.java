@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Assumptions;
 final class TestEtcd {
     private TestEtcd() {}
 
-    /** Creates a system from another binary, given by path or version. */
+    /** Creates a system from a specific etcd binary, given by path or version. */
     static TestedSystem with(String program, Map<String, String> settings) {
         return new EtcdType().create(SystemOptions.local(settings, Optional.of(program)));
     }

@@ -21,7 +21,9 @@ final class BusLinks implements NetworkControl {
     private final CopyOnWriteArrayList<Effect> effects = new CopyOnWriteArrayList<>();
     private final Consumer<String> log;
 
-    /** Creates links that report to {@code log} when a fault is healed without having seen any message. */
+    /**
+     * Creates the links. {@code log} receives a notice when a fault is healed before any message has crossed its links.
+     */
     BusLinks(Consumer<String> log) {
         this.log = log;
     }

@@ -50,7 +50,10 @@ final class CrashReason {
         return Optional.ofNullable(fallback);
     }
 
-    /** Appends the next line for Rust and C++, which print the error message there. */
+    /**
+     * Appends the following line to a Rust panic or a C++ {@code terminate} line, because those runtimes print the
+     * error message on a line of its own.
+     */
     private static String withContinuation(String text, List<String> lines, int index) {
         boolean continues = (text.startsWith("thread ") && text.endsWith(":")) || text.startsWith("terminate called ");
         return continues && index + 1 < lines.size()

@@ -24,7 +24,7 @@ public final class Mailbox implements AutoCloseable {
          */
         void handle(Envelope message) throws IOException;
 
-        /** Called when no further message is due yet. */
+        /** Called when all due messages have been handled, before the delivery thread waits for the next one. */
         default void onIdle() throws IOException {}
     }
 

@@ -65,7 +65,10 @@ public final class NodeClient implements AutoCloseable {
             return value(field) instanceof List<?> list ? list : List.of();
         }
 
-        /** Converts an error response to an outcome by its code, and any other response with {@code success}. */
+        /**
+         * Converts this response to an outcome: an error according to its code, and any other response by applying
+         * {@code success}.
+         */
         public Outcome outcome(boolean readOnly, Function<NodeResponse, Outcome> success) {
             if (!body.path("type").asText().equals("error")) {
                 return success.apply(this);
@@ -78,8 +81,8 @@ public final class NodeClient implements AutoCloseable {
             if (DEFINITE_CODES.contains(error())) {
                 return Outcome.fail(errorKind(ErrorKind.PRECONDITION_FAILED), message);
             }
-            // An indefinite error is not a failed precondition. A read has no effect, so it can still be recorded as
-            // failed.
+            // After an indefinite error, a write is indeterminate. A read has no effect, so it is recorded as failed,
+            // though not as a failed precondition.
             return readOnly
                     ? Outcome.fail(ErrorKind.OTHER, "other: " + message)
                     : Outcome.info(errorKind(ErrorKind.UNCLASSIFIED), message);

@@ -110,7 +110,8 @@ public final class NodeStreams implements MessageBus.Recipient {
                 if (process.isAlive()) {
                     fatalError = handshakeError(type, reply, timeout);
                     if (bus.historyStarted()) {
-                        // A timeout is only a warning: a fault may have paused the node, or the machine may be busy.
+                        // A handshake timeout is only a warning: a fault may have paused the node, or the machine may
+                        // be busy.
                         bus.violations()
                                 .add(name, type, reply.isPresent() ? Severity.ERROR : Severity.WARNING, fatalError);
                     }

@@ -98,7 +98,8 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
             ObjectNode body = (ObjectNode) JSON.readTree(message.body());
             if (!body.path("in_reply_to").isIntegralNumber()) {
                 String type = body.path("type").asText();
-                // Programs that gossip to every known address also reach clients; that is only a warning.
+                // Programs that gossip to every known address also send requests to clients. Such a request is only a
+                // warning, unlike a response without in_reply_to.
                 boolean response = type.endsWith("_ok") || type.equals("error");
                 bus.violations()
                         .add(

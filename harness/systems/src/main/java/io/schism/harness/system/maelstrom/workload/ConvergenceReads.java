@@ -72,8 +72,8 @@ record ConvergenceReads(
                 && new HashSet<>(responses.values()).size() == 1
                 && complete.test(responses.values().iterator().next());
         boolean nextRoundIsFinal = finalRounds > 0 || converged || context.time() + POLL_INTERVAL_NANOS >= deadline;
-        // Return Pending to fix the next round's start time in the state. An operation scheduled in the future may be
-        // discarded and requested again.
+        // Return Pending, so that the next round's start time is stored in the generator's state. Returning an
+        // operation with a future time would not store it, because that operation may be discarded and generated again.
         return new Pending(new ConvergenceReads(
                 nodes,
                 complete,

@@ -8,7 +8,7 @@ public final class MaelstromWorkloads {
     /** Name of the only workload whose handshake includes a {@code topology} message. */
     public static final String BROADCAST = "broadcast";
 
-    /** Name of the only workload with a shorter default request timeout. */
+    /** Name of the only workload whose default request timeout is 1 s instead of 5 s. */
     public static final String LIN_KV = "lin-kv";
 
     private static final List<SessionWorkload> ALL = List.of(

@@ -40,8 +40,8 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         Map<Object, Integer> lastWriterByKey = lastWriters(history);
-        // Write-write edges between last writers (transactions that wrote some register's final value): from each one
-        // to those that overwrote any of its writes.
+        // Build the write-write dependency graph of the last writers (transactions that wrote some register's final
+        // value). An edge leads from a last writer to each other one that overwrote any of its writes.
         Map<Integer, Set<Integer>> overwrittenBy = new HashMap<>();
         for (int writer : lastWriterByKey.values()) {
             overwrittenBy.put(

@@ -37,7 +37,7 @@ final class LeaderClient implements AutoCloseable {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }
-        // gRPC propagates the client's deadline. This one is a fallback for calls without a deadline.
+        // gRPC propagates the deadline of the client's call. These 30 s are a fallback for calls without a deadline.
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
         ClientCalls.asyncUnaryCall(channel.newCall(NodeService.CALL, options), request, new StreamObserver<>() {
             @Override
@@ -54,7 +54,7 @@ final class LeaderClient implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                // No-op after onNext. Completion without a reply means that the leader failed.
+                // Has no effect if onNext delivered a reply. Completion without a reply means that the leader failed.
                 future.complete(new Reply.Failure(Kind.UNAVAILABLE, "forwarding to " + leader + ": no response"));
             }
         });

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class KeyValueStore implements Keyspace {
     private static final int MAX_DIGESTS = 20_000;
     private static final int MAX_CHANGES = 200_000;
-    /** Bounds the memory of the change history, which stores a full copy of a growing list for every append. */
+    /**
+     * Maximum total length of the values in the change history. Bounds memory, because every append to a list stores a
+     * full copy of that list.
+     */
     private static final int MAX_HISTORY_CHARS = 16_000_000;
 
     private static final int MAX_CHANGES_PER_RESPONSE = 5_000;

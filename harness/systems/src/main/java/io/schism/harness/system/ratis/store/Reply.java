@@ -15,7 +15,7 @@ public sealed interface Reply {
     /**
      * The result of a successful admin request.
      *
-     * @param index the resulting log index, or 0 if not applicable
+     * @param index the log index of the snapshot or membership change, or 0 for a leadership transfer
      */
     record Done(long index) implements Reply {}
 
