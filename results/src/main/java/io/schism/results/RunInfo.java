@@ -48,7 +48,7 @@ public record RunInfo(
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
     }
 
-    /** Translates the option names and values that an earlier release stored. */
+    /** Replaces option names and values that an earlier Schism release stored with their current spellings. */
     private static Map<String, @Nullable Object> withCurrentNames(String system, Map<String, @Nullable Object> stored) {
         Map<String, @Nullable Object> current = new LinkedHashMap<>();
         stored.forEach((key, value) -> {
@@ -106,7 +106,7 @@ public record RunInfo(
                         && String.valueOf(set.get("client")).startsWith("jetcd"));
     }
 
-    /** Returns the node that a process is pinned to, or an empty string if unknown. */
+    /** Returns the node that a client process is pinned to, or an empty string if unknown. */
     public String nodeOf(int process) {
         if (process < 0 || !hasPinnedClients()) {
             return "";

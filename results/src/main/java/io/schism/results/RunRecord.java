@@ -33,7 +33,7 @@ public record RunRecord(
         roles = List.copyOf(roles);
     }
 
-    /** Creates a record without messages between nodes. */
+    /** Creates a record for a run in which the messages between nodes were not recorded. */
     public RunRecord(
             RunInfo info,
             History history,

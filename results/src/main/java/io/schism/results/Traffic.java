@@ -3,10 +3,10 @@ package io.schism.results;
 import java.util.List;
 
 /**
- * Messages between nodes, for systems whose messages the harness routes. Immutable.
+ * The recorded messages between nodes, for systems whose messages the harness routes. Immutable.
  *
  * @param all the total number of messages in the run
- * @param messages a contiguous range of messages around the time of interest, in send order
+ * @param messages a contiguous range of messages around the time of interest, which the report draws, in send order
  */
 public record Traffic(long all, List<Message> messages) {
     /** No recorded messages. */

@@ -34,7 +34,9 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         return new FaultSelection(items, everything, only, onlyNamed);
     }
 
-    /** Returns a copy in which selecting a family does not select the given variants; they must be named. */
+    /**
+     * Returns a copy in which the given variants run only if they are named, not when just their family is selected.
+     */
     public FaultSelection withOnlyNamed(Set<String> unlessNamed) {
         return new FaultSelection(items, everything, targets, unlessNamed);
     }

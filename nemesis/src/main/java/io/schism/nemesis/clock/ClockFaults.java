@@ -24,7 +24,7 @@ public final class ClockFaults {
 
     private ClockFaults() {}
 
-    /** Returns the families in display order. */
+    /** Returns the clock fault families in display order. */
     public static List<FaultFamily> families() {
         return List.of(new FaultFamily(
                 "clock",

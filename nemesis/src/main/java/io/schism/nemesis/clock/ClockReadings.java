@@ -18,8 +18,8 @@ import java.util.function.Function;
  */
 final class ClockReadings {
     /**
-     * The smallest offset that verifies a fault. The node's clock and the reference clock are read one after the other,
-     * so a smaller offset could be just the delay between the two reads.
+     * The smallest clock offset that shows that a fault took effect. The node's clock and the reference clock are read
+     * one after the other, so a smaller offset could be just the delay between the two reads.
      */
     private static final Duration MIN_OFFSET = Duration.ofMillis(5);
 
@@ -37,14 +37,14 @@ final class ClockReadings {
     }
 
     /**
-     * Creates readings for a steady skew, where the latest reading counts. {@code clockName} names the clock in
-     * messages.
+     * Creates readings for a steady skew, which is verified by each node's latest offset. {@code clockName} names the
+     * clock in messages.
      */
     static ClockReadings of(String clockName, List<Node> nodes, SharedProcesses processes) {
         return new ClockReadings(false, clockName, nodes, processes);
     }
 
-    /** Creates readings for an intermittent skew, where the largest reading counts. */
+    /** Creates readings for an intermittent skew, which is verified by the largest offset seen on each node. */
     static ClockReadings intermittent(String clockName, List<Node> nodes, SharedProcesses processes) {
         return new ClockReadings(true, clockName, nodes, processes);
     }

@@ -60,7 +60,8 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
     }
 
     /**
-     * Returns a random drift for a speed between 0.2 and 4 times normal, large enough to be measurable within a second.
+     * Returns a random drift that makes a clock run at 0.2 to 4 times its normal speed. The drift is large enough to be
+     * measurable within a second.
      */
     private static double randomDrift(Random random) {
         return random.nextBoolean() ? 0.2 + 2.8 * random.nextDouble() : -0.2 - 0.6 * random.nextDouble();

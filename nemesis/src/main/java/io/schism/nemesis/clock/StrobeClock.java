@@ -68,7 +68,7 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
                 PerNode.of(nodes, node -> controls.clocks().hold(node, new Skew(offset, 0), Skew.NONE));
         ClockReadings readings = ClockReadings.intermittent("clock", nodes, controls.processes());
         RecurringTask strobe = RecurringTask.start(name(), period, round -> {
-            // Round 0 runs immediately, but the initial jump must last a full period.
+            // Skip round 0, which runs immediately: the offset set at injection must last a full period.
             if (round > 0) {
                 Skew next = round % 2 == 0 ? new Skew(offset, 0) : Skew.NONE;
                 nodes.forEach(node -> holds.on(node).change(next));

@@ -128,8 +128,8 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
     }
 
     /**
-     * The injected corruption. The node starts on the first verification, after the fault has been recorded in the
-     * history, because it may lose acknowledged writes as soon as it starts.
+     * The handle of an injected corruption. The node is started by the first {@code verify()} call, once the fault is
+     * recorded in the history, because the node may lose acknowledged writes as soon as it starts.
      */
     private final class ActiveCorruption implements ActiveFault {
         private final Hold killHold;
@@ -157,8 +157,8 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
 
         /**
          * Starts the node on the first call, and returns whether that start has finished. The start runs on a separate
-         * thread: if the verification timeout interrupted it, the node would appear to have rejected the corrupted
-         * files.
+         * thread, because a start interrupted by the verification timeout would look as if the node had rejected the
+         * corrupted files.
          */
         private boolean startEnded() {
             FutureTask<Boolean> starting = start;

@@ -7,7 +7,7 @@ import java.util.List;
 public final class DiskFaults {
     private DiskFaults() {}
 
-    /** Returns the families in display order. */
+    /** Returns the disk fault families in display order. */
     public static List<FaultFamily> families() {
         return List.of(FailingDisk.family(), CorruptFiles.family(), PowerFailure.family());
     }

@@ -141,7 +141,8 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     public ActiveFault inject() {
         PerNode<ActiveDiskImpairment> impairments =
                 PerNode.of(nodes, node -> controls.get(Control.DISKS).impair(node, impairment));
-        // Keep an earlier successful verification: a node that has just restarted has not used its disk yet.
+        // Once verified, the fault stays verified: a later measurement may see no effect because a node has just
+        // restarted and has not used its disk yet.
         AtomicReference<Verification> best = new AtomicReference<>();
         return ActiveFault.of(
                 () -> best.accumulateAndGet(

@@ -78,7 +78,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
                 Uninterrupted.run(killHolds::close);
                 throw e;
             }
-            // The finally block already unblocks fsync. Closing "stalled" again on heal retries that if it failed.
+            // The finally block below unblocks fsync. Healing closes "stalled" again, in case that attempt failed.
             return ActiveFault.of(() -> verify(lost, since), () -> {
                 stalled.close();
                 killHolds.close();

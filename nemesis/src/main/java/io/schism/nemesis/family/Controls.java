@@ -20,12 +20,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The controls available to the faults of one run. They consist of ports (interfaces such as {@link NetworkControl},
- * implemented by the environment or the system under test) and of the process and clock state that overlapping faults
- * share. Created once per run. Thread-safe.
+ * The controls through which the faults of one run act on the cluster: interfaces such as {@link NetworkControl}, which
+ * the environment or the system under test implements (also called ports). Also holds the process and clock state that
+ * overlapping faults share. Created once per run. Thread-safe.
  */
 public final class Controls {
-    /** Maximum time to wait for a leader before falling back to an arbitrary node. */
+    /** Maximum time to wait for a leader. After that, a fault that targets the leader picks an arbitrary node. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -88,7 +88,7 @@ public final class Controls {
         return Optional.ofNullable(ports.get(type)).map(type::cast);
     }
 
-    /** Resolves a target to nodes, using the current cluster state. */
+    /** Chooses the nodes for a target such as {@code leader} or {@code minority}, using the current cluster state. */
     public List<Node> draw(Target target, Random random) {
         return target.draw(nodes(), this::leader, random);
     }

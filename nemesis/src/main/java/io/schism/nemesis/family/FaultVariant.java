@@ -66,7 +66,7 @@ public final class FaultVariant {
         this.factory = factory;
     }
 
-    /** Starts a description with a one-sentence summary, in which {@code %s} stands for the target. */
+    /** Returns a builder for a variant with a one-sentence summary, in which {@code %s} stands for the target. */
     public static Builder of(String summary) {
         return new Builder(summary);
     }
@@ -144,7 +144,8 @@ public final class FaultVariant {
     }
 
     /**
-     * Returns why the controls do not support this variant, with a hint, or empty if they do. Called before the run.
+     * Returns why this variant cannot run with the given controls, with a hint for fixing that, or empty if it can.
+     * Called before the run.
      */
     public Optional<String> unsupportedReason(Controls controls) {
         int nodes = controls.nodes().size();
@@ -259,8 +260,8 @@ public final class FaultVariant {
         }
 
         /**
-         * Declares a required control. {@code unsupportedReason} returns why the control does not support the fault, or
-         * empty.
+         * Declares a control that the variant requires. Given the control's implementation, {@code unsupportedReason}
+         * returns why it cannot inject this variant, or empty if it can.
          */
         public <P> Builder needs(Control<P> control, Function<P, Optional<String>> unsupportedReason) {
             needs.put(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Combines per-node measurements into one verification. */
+/** Combines per-node measurements of a fault's effect into one {@link Verification}. */
 public final class Readings {
     private Readings() {}
 

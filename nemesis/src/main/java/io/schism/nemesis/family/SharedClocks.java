@@ -34,7 +34,7 @@ public final class SharedClocks {
         this.nanos = nanos;
     }
 
-    /** Adds a skew to the node's clocks until the returned hold is closed. */
+    /** Adds a skew to the node's clocks until the returned {@link Hold} is closed. */
     public Hold hold(Node node, Skew wall, Skew monotonic) {
         Hold hold = new Hold(node, wall, monotonic);
         processes.exclusively(node, () -> {
@@ -113,13 +113,13 @@ public final class SharedClocks {
             return monotonicAt(nanos.getAsLong()).offset();
         }
 
-        /** Returns the node's measured wall-clock offset minus the contributions of other holds. */
+        /** Returns the node's measured wall-clock offset minus the offset that other faults contribute. */
         public Duration measuredWallOffset() {
             return clocks.offset(node)
                     .minus(others().map(hold -> hold.wallShare()).reduce(Duration.ZERO, Duration::plus));
         }
 
-        /** Returns the node's measured monotonic-clock offset minus the contributions of other holds. */
+        /** Returns the node's measured monotonic-clock offset minus the offset that other faults contribute. */
         public Duration measuredMonotonicOffset() {
             return clocks.monotonicOffset(node)
                     .minus(others().map(hold -> hold.monotonicShare()).reduce(Duration.ZERO, Duration::plus));

@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The nodes' processes, shared by overlapping faults. A fault holds a node dead, frozen or paused, in that order of
- * precedence. When a hold is released, the node moves to the state that the remaining holds require. Otherwise, healing
- * a kill would wake a node that another fault has paused, and healing one of two overlapping kills would end both.
+ * The nodes' processes, shared by overlapping faults. A fault takes a {@link Hold} to keep a node dead, frozen or
+ * paused, in that order of precedence. When a hold is released, the node moves to the state that the remaining holds
+ * require. Without holds, healing a kill would wake a node that another fault has paused, and healing one of two
+ * overlapping kills would end both.
  *
  * <p>Thread-safe. Each node has an interruptible lock, so a hung start cannot block other threads forever.
  */
@@ -110,8 +111,8 @@ public final class SharedProcesses {
     }
 
     /**
-     * Reads from a node under its lock, so that no state transition is in progress. For example, a frozen node that is
-     * restarted runs briefly before it is frozen again.
+     * Runs the reader under the node's lock, so that it cannot observe a transient process state. For example, a frozen
+     * node that is restarted runs briefly before it is frozen again.
      */
     public <T> T settled(Node node, Supplier<T> reader) {
         AtomicReference<T> result = new AtomicReference<>();
@@ -217,7 +218,7 @@ public final class SharedProcesses {
                 return;
             }
             if (requires(RequiredState.FROZEN) && frozen(node) && processes.state(node) != State.DEAD) {
-                // A frozen process cannot change state; other holds are applied when it thaws.
+                // A frozen process cannot be paused or resumed, so the other holds are applied when it thaws.
                 return;
             }
             thaw();
@@ -262,8 +263,9 @@ public final class SharedProcesses {
         }
 
         /**
-         * Thaws the node if a fault froze it, without checking the freezer's state first. The kernel does not report a
-         * node as frozen while it is still freezing or after it has died, yet its next process would freeze on start.
+         * Thaws the node if a fault froze it, without checking the freezer's state first. The kernel reports a cgroup
+         * as not frozen while it is still freezing or after its process has died, yet a new process in that cgroup
+         * would freeze on start.
          */
         private void thaw() {
             if (mayBeFrozen) {

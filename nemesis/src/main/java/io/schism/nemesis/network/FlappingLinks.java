@@ -74,7 +74,7 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
         Flaps flaps = new Flaps();
         flaps.flip();
         RecurringTask recurring = RecurringTask.start(name(), period, round -> {
-            // Round 0 runs immediately, but the initial cut must last a full period.
+            // Skip round 0, which runs immediately: the cut made at injection must last a full period.
             if (round > 0) {
                 flaps.flip();
             }

@@ -19,7 +19,7 @@ import java.util.Optional;
 record ImpairedLinks(
         ActiveLinkImpairment impairment, String verb, Collection<Link> links, NetworkControl network, Probing probing)
         implements ActiveFault {
-    /** The role of probes in the verification. */
+    /** How probes (test messages sent between the nodes) are used to verify the fault. */
     enum Probing {
         /** Sends no probes, because a fault that affected only the probes would wrongly count as verified. */
         NONE,

@@ -16,9 +16,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the inbound peer traffic of one node at a time, until closed. On a single machine, replication lag is under a
- * millisecond, so stale local reads would go undetected. The lag is not treated as a fault, because it is normal
- * between data centers.
+ * Delays the inbound peer traffic of one node at a time, until closed. Without this delay, replication lag on a single
+ * machine is under a millisecond, so stale local reads would go undetected. The lag is not treated as a fault, because
+ * it is normal between data centers.
  */
 public final class LaggingNode implements AutoCloseable {
     /**
@@ -85,7 +85,7 @@ public final class LaggingNode implements AutoCloseable {
         }
     }
 
-    /** Stops and waits until the current delay is removed. */
+    /** Stops delaying nodes and waits until the current delay is removed. */
     @Override
     public void close() {
         stopped.countDown();

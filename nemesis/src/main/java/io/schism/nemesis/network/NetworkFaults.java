@@ -7,7 +7,7 @@ import java.util.List;
 public final class NetworkFaults {
     private NetworkFaults() {}
 
-    /** Returns the families in display order. */
+    /** Returns the network fault families in display order. */
     public static List<FaultFamily> families() {
         return List.of(Partition.family(), FlappingLinks.family(), PacketFault.family(), ResetConnections.family());
     }

@@ -52,7 +52,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
                                 shape.cut(ordered(shape, planned, controls, random)), controls.network()));
     }
 
-    /** Returns the nodes in the order that the shape requires, with those named by the plan first. */
+    /** Returns the nodes in the order that the partition shape requires, with any nodes that the plan names first. */
     static List<Node> ordered(Shape shape, PlannedFault planned, Controls controls, Random random) {
         List<Node> named = controls.namedNodes(planned);
         List<Node> nodes = defaultOrder(shape, controls, random);

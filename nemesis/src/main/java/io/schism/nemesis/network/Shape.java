@@ -10,7 +10,8 @@ import java.util.Set;
 
 /**
  * The partition topologies. Each is a pure function from a list of nodes, arranged according to {@link #order()}, to
- * the directed links to cut. The node that the shape singles out comes first.
+ * the directed links to cut. If a shape treats one node specially, for example by isolating it, that node comes first
+ * in the list.
  */
 enum Shape {
     HALVES("partitions the first half of the nodes, by name, from the rest", Intensity.MEDIUM, Order.BY_NAME, 2) {
@@ -67,8 +68,9 @@ enum Shape {
         @Override
         Cut cut(List<Node> nodes) {
             int size = nodes.size();
-            // Each node receives from just enough neighbors on both sides to form a majority. With three nodes that
-            // would cut nothing, so each receives only from its predecessor; over TCP, no node then has a quorum.
+            // Each node receives traffic from just enough ring neighbors on both sides to form a majority. With three
+            // nodes that would cut no link, so each receives only from its predecessor. TCP needs both directions, so
+            // no node then has a quorum.
             int behind = majority(nodes) / 2;
             int ahead = size == 3 ? 0 : behind;
             Set<Link> links = new LinkedHashSet<>();
@@ -192,7 +194,7 @@ enum Shape {
         return minNodes;
     }
 
-    /** Returns whether the leader loses its quorum. */
+    /** Returns whether this partition separates the leader from its quorum and so forces an election. */
     boolean forcesElection() {
         return this == LEADER
                 || this == LEADER_IN_MINORITY

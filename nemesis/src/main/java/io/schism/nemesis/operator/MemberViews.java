@@ -15,8 +15,9 @@ final class MemberViews {
 
     /**
      * Verifies that the membership has changed. One node that reports the change is enough, because a majority
-     * committed it and only healing reverts it. This works even while other faults break the quorum. A node that does
-     * not list itself is ignored, because it is empty and has not joined.
+     * committed the change and only healing reverts it. Verification therefore works even while other faults break the
+     * quorum. A node that is missing from its own member list is ignored, because it has no data and has not joined
+     * yet.
      *
      * @param reportedViews the member list of each responding node
      * @throws FaultException if no member responded

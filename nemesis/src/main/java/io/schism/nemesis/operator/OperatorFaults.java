@@ -10,7 +10,7 @@ public final class OperatorFaults {
 
     private OperatorFaults() {}
 
-    /** Returns the families in display order. */
+    /** Returns the operator fault families in display order. */
     public static List<FaultFamily> families() {
         return List.of(
                 new FaultFamily(

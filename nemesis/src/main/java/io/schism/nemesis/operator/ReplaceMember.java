@@ -52,7 +52,8 @@ record ReplaceMember(Node node, Controls controls, MembershipControl membership)
     }
 
     /**
-     * Allows time for the new node to start and for an isolated leader to step down; such a leader blocks the change.
+     * Extends the injection timeout, so that the new node can start and an isolated leader, which would block the
+     * membership change, can step down.
      */
     @Override
     public Duration extraTimeout() {

@@ -45,7 +45,10 @@ import java.util.function.Function;
 record RestoreSnapshot(Duration age, long revisionBump, Controls controls, SnapshotControl snapshots) implements Fault {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The revision bump: more than any run writes, but small enough for the revision checkers to handle. */
+    /**
+     * The amount by which a restore bumps the revision: more revisions than any run creates, but few enough for the
+     * revision checkers to handle.
+     */
     private static final long REVISION_BUMP = 1_000_000;
 
     private static final Parameter<Duration> AGE =

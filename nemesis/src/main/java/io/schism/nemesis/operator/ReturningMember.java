@@ -21,7 +21,7 @@ final class ReturningMember implements ActiveFault {
     private final Hold killHold;
     private boolean readmitted;
 
-    /** Stops the node. */
+    /** Stops the removed node with SIGTERM and keeps it dead until the fault is healed. */
     ReturningMember(Node node, Controls controls, MembershipControl membership, Supplier<Verification> verifier) {
         this.node = node;
         this.controls = controls;

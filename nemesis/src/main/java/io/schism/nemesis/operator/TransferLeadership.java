@@ -83,7 +83,8 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
         if (!leader.equals(to.name())) {
             throw new FaultSkippedException("leadership did not move to " + to + " (current leader: " + leader + ")");
         }
-        // One observation is enough: other faults may trigger another election before the next check.
+        // Do not query the leader again: the transfer was observed above, and other faults may trigger another
+        // election.
         return ActiveFault.of(
                 () -> new Verification(
                         true,

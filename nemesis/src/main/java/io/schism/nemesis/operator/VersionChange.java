@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One version change. Restarts nodes on another version and tracks the version of each. For a node that another fault
- * has stopped, the last reported version is used. Thread-safe.
+ * One upgrade or downgrade of the system under test. Restarts nodes on another version and tracks the version of each.
+ * For a node that another fault has stopped, the last reported version is used. Thread-safe.
  */
 final class VersionChange {
     private final Controls controls;

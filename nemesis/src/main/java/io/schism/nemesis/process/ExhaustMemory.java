@@ -71,7 +71,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
         try {
             return awaitOomKills(PerNode.of(nodes, memory::limitBelowUsage));
         } catch (RuntimeException e) {
-            // Some nodes may have been killed before the failure on another.
+            // The injection failed on one node, but others may already have been OOM-killed, so restart them.
             Uninterrupted.run(() -> nodes.forEach(processes::restore));
             throw e;
         }

@@ -64,7 +64,8 @@ record KillProcess(boolean graceful, List<Node> nodes, SharedProcesses processes
     public ActiveFault inject() {
         Map<Node, Long> alive = new LinkedHashMap<>();
         nodes.forEach(node -> processes.pid(node).ifPresent(pid -> alive.put(node, pid)));
-        // Verify only nodes that were alive: another fault may be replacing a dead node, and has to start it briefly.
+        // Verify only nodes that were alive: a node that was already dead may be started briefly by another fault that
+        // is replacing it.
         List<Node> nodesToVerify = alive.isEmpty() ? nodes : List.copyOf(alive.keySet());
         PerNode<Hold> holds = PerNode.of(nodes, graceful ? processes::terminate : processes::kill);
         return ActiveFault.of(() -> Readings.of(nodesToVerify, node -> read(node, alive.get(node))), holds::close);

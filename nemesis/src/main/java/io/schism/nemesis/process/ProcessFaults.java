@@ -7,7 +7,7 @@ import java.util.List;
 public final class ProcessFaults {
     private ProcessFaults() {}
 
-    /** Returns the families in display order. */
+    /** Returns the process fault families in display order. */
     public static List<FaultFamily> families() {
         return List.of(
                 KillProcess.killing(),

@@ -72,7 +72,10 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
         return replacement;
     }
 
-    /** The wiped node. Its data is gone, so adding it back is retried until it succeeds. */
+    /**
+     * The handle of a wiped node. The node's data is gone, so adding it back to the cluster is retried until it
+     * succeeds.
+     */
     private final class Replacement implements ActiveFault {
         private final Hold killHold;
         private long wipedBytes;

@@ -57,7 +57,9 @@ final class ActiveFaults {
         return Admission.ADMITTED;
     }
 
-    /** Returns whether the other active faults mask this fault's effect. */
+    /**
+     * Returns whether other active faults hide this fault's effect, by taking down its targets or cutting its links.
+     */
     synchronized boolean isMasked(int id) {
         Impact impact = impacts.get(id);
         Set<Node> down = new HashSet<>();

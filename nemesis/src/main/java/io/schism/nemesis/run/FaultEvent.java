@@ -53,7 +53,7 @@ public record FaultEvent(
 
     /** The type-specific part of an event. */
     public sealed interface Details permits Planned, Skipped, Begun, Evidence, Healed, Problem {
-        /** Returns the stable id of the event. */
+        /** Returns the event type as written to {@code faults.jsonl}, such as {@code begun}. */
         String event();
     }
 

@@ -66,7 +66,7 @@ final class FaultEvents {
         event(fault, name, targets, new Skipped(reason));
     }
 
-    /** Records that a fault was certainly active but had no traffic to affect. */
+    /** Records that a fault is known to have been active, but had no traffic to affect. */
     synchronized void idle(PlannedFault fault, String name, String reason) {
         unverified(fault, name, reason);
         injectedFamilies.add(fault.fault());
@@ -79,8 +79,8 @@ final class FaultEvents {
     }
 
     /**
-     * Records an injection that failed after it began destroying data. The summary lists this problem first, because it
-     * may explain all the others.
+     * Records a fault injection that failed after it began destroying data. The summary lists this problem first,
+     * because it may have caused all other problems of the run.
      */
     synchronized void partiallyInjected(
             PlannedFault fault, long since, String name, List<Node> targets, String reason) {

@@ -47,13 +47,13 @@ final class FaultRun implements Runnable {
     private volatile List<Node> targets = List.of();
     private volatile boolean unhealed;
     /**
-     * Counts down to zero when the injection call returns, and is zero before the call starts. An injection that timed
-     * out may still be running, and is healed if it takes effect.
+     * Nonzero only while the call that injects the fault is running. That call may outlive its timeout; if it then
+     * takes effect, the fault is healed.
      */
     private volatile CountDownLatch injecting = new CountDownLatch(0);
     /**
-     * The number of consecutive measurement errors. An error is inconclusive, because another fault may hold the node's
-     * lock.
+     * The number of consecutive verification attempts that threw or timed out. Such an error does not show that the
+     * fault has no effect, because another fault may hold the node's lock.
      */
     private int measurementErrors;
 
@@ -137,7 +137,10 @@ final class FaultRun implements Runnable {
         }
     }
 
-    /** Injects the fault. Reports a partial injection here, because the caller may already have timed out. */
+    /**
+     * Injects the fault. A partial injection is reported here rather than by the caller, which may already have timed
+     * out and stopped waiting.
+     */
     private ActiveFault inject(Fault fault, long startNanos) {
         try {
             return fault.inject();
@@ -155,7 +158,8 @@ final class FaultRun implements Runnable {
     }
 
     /**
-     * Captures the state just before the injection for the fault log, which shows whether a target was already down.
+     * Captures the targets' state just before the injection, so that the fault log shows whether a target was already
+     * down.
      */
     private Map<String, Object> before(Fault fault) {
         Map<String, Object> states = new LinkedHashMap<>();
@@ -185,7 +189,7 @@ final class FaultRun implements Runnable {
         Verification verification = verify(activeFault);
         Verification reported = null;
         while (true) {
-            // Extend the verification deadline while another fault masks this one.
+            // Extend the verification deadline while another fault hides this fault's effect.
             long now = System.nanoTime();
             if (activeFaults.isMasked(planned.id())) {
                 verifyDeadline += now - lastCheck;
@@ -196,7 +200,7 @@ final class FaultRun implements Runnable {
                 reported = verification;
             }
             // Once the fault is verified, measure again only at the end of the hold time. Retry if that measurement
-            // fails, because a strobing clock shows the correct time half of the time.
+            // shows no effect, because a strobing clock shows the correct time half of the time.
             long remaining =
                     (verification.verified() || verification.idle() ? end : verifyDeadline) - System.nanoTime();
             long sleepNanos = verification.verified() ? remaining : Math.min(remaining, VERIFY_INTERVAL.toNanos());
@@ -272,8 +276,9 @@ final class FaultRun implements Runnable {
 
     /**
      * Waits uninterruptibly until a timed-out injection has either failed, or taken effect and been healed. Until then
-     * the fault counts as active, so that other faults preserve a quorum and a majority with intact data. If the
-     * injection hangs forever, so does this thread; stopping the nemesis has its own timeout.
+     * the fault counts as active, so that it is considered when deciding whether another fault would break the quorum
+     * or endanger a majority's data. If the injection hangs forever, so does this thread; stopping the nemesis has its
+     * own timeout.
      */
     private void awaitInjection() {
         boolean interrupted = false;

@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 /**
  * A targeted fault scenario: a sequence of faults that provokes a condition under which replicated systems tend to
  * fail. No scenario is specific to one bug or system. The timings assume an election timeout of 1 s;
- * {@link ScenarioScheduler} extends the hold times if a scenario misses its condition.
+ * {@link ScenarioScheduler} keeps the faults active for longer if a scenario fails to provoke its condition.
  */
 public enum FaultScenario {
     /**
-     * Isolates the leader so that the followers elect a new one. The followers' earlier responses are delayed, so they
-     * reach the stale leader before it learns of the new term.
+     * Isolates the leader so that the followers elect a new one. Responses that the followers sent before the partition
+     * are delayed, so they reach the stale leader before it learns of the new term.
      */
     ISOLATED_LEADER(
             Coverage.STALE_LEADER_READ,
@@ -38,9 +38,10 @@ public enum FaultScenario {
             Step.slowLinks(700, 1700).optional()),
 
     /**
-     * Partitions one follower from the leader, so that it misses the last commits but can still become the first
-     * candidate. Then drops the leader's outbound traffic and kills the leader, which dies with unannounced commits and
-     * unreplicated entries. Slow links give clients time to query the new leader before it has committed anything.
+     * Partitions one follower from the leader, so that it misses the last commits but can still be the first to start
+     * an election. Then drops the leader's outbound traffic and kills the leader, which dies with unreplicated entries
+     * and with commits that the followers have not learned of. Slow links give clients time to query the new leader
+     * before it has committed anything.
      */
     KILLED_LEADER(
             Coverage.WRITE_IN_FLIGHT,
@@ -60,7 +61,7 @@ public enum FaultScenario {
 
     /**
      * Blocks the leader's fsync while its timers keep running. A short partition forces an election, and fsync stays
-     * blocked for over 2 s more.
+     * blocked for more than 2 s afterwards.
      */
     STALLED_LEADER(
             Coverage.DISK_FAULT,
@@ -129,7 +130,8 @@ public enum FaultScenario {
     }
 
     /**
-     * Returns whether the scenario is too long for the scheduler's first round of scenarios, which must fit into 30 s.
+     * Returns whether the scenario takes too long for the scheduler's first pass over the scenarios, which must fit
+     * into 30 s.
      */
     boolean slow() {
         return this == STALE_LEADER || this == SLOW_FOLLOWER;

@@ -97,8 +97,8 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Dispatches each fault relative to when the previous one took effect. Finding the leader can be slow, so fixed
-     * start times could reorder the faults.
+     * Starts each fault relative to the time at which the previous fault took effect. Finding the leader can be slow,
+     * so fixed start times could reorder the faults.
      */
     private void dispatchInOrder(Plan plan) {
         Duration late = Duration.ZERO;
@@ -153,7 +153,7 @@ public final class Nemesis implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean interrupted = false;
         for (int i = 0; i < threads.size(); i++) {
-            // Thread 0 is the dispatcher; no threads are added after it ends.
+            // Thread 0 is the dispatcher, which starts the fault threads; the list stops growing once it ends.
             interrupted |= joinUninterruptibly(threads.get(i), deadline);
         }
         if (interrupted) {

@@ -73,8 +73,8 @@ public record NemesisSummary(
     }
 
     /**
-     * Returns why the family's first fault was skipped or had no effect. Empty if the family is among
-     * {@code injectedFamilies} or none of its faults was planned.
+     * Returns why the family's first missed fault was skipped or had no effect. Empty if the family is listed in
+     * {@link #injectedFamilies} or none of its faults was planned.
      */
     public Optional<String> missedReason(String family) {
         return injectedFamilies.contains(family)

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A nemesis error, which prevents a valid verdict.
+ * A nemesis error, which prevents the run from getting the verdict {@code valid}.
  *
  * @param fault the ID of the planned fault, or 0 for the nemesis itself
  * @param kind the type of error

@@ -25,15 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules targeted faults during a run. Each round runs every {@link FaultScenario} once, in a seeded random order.
- * From the second round on, slow scenarios are included, and scenarios whose condition has not yet occurred run first
- * with longer hold times. After a near miss, the scenario is repeated immediately with longer hold times, at most once
- * per round. Not thread-safe.
+ * From the second round on, slow scenarios are included, and scenarios whose coverage condition has not yet occurred
+ * run first with longer hold times. After a near miss (a node responded while its data could have been stale), the
+ * scenario is repeated immediately with longer hold times, at most once per round. Not thread-safe.
  */
 public final class ScenarioScheduler {
     /** The value of {@code --faults} that selects targeted faults. */
     public static final String ID = "targeted";
 
-    /** The number of rounds that use {@link Feedback}, which gets slower to compute as the history grows. */
+    /**
+     * The number of initial rounds that use {@link Feedback}. Later rounds do not, because feedback gets slower to
+     * compute as the history grows.
+     */
     private static final int COUNTED_ROUNDS = 4;
 
     private static final Duration QUIET = Duration.ofSeconds(2);
@@ -45,10 +48,16 @@ public final class ScenarioScheduler {
      */
     private static final Duration FINAL_SCENARIO_RESERVE = Duration.ofSeconds(2);
 
-    /** Maximum wait for a restarting node. Without the wait, the next scenario would break the quorum. */
+    /**
+     * Maximum wait between scenarios for a killed node to recover. Without the wait, the next scenario would break the
+     * quorum.
+     */
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Maximum wait for a lagging node. On a busy machine, it finishes catching up during the next scenario. */
+    /**
+     * Maximum wait between scenarios for a lagging node to catch up. On a busy machine, the node finishes catching up
+     * during the next scenario.
+     */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(1200);
 
     private final Map<FaultScenario, List<FaultScenario.Step>> supported = new EnumMap<>(FaultScenario.class);
@@ -72,7 +81,10 @@ public final class ScenarioScheduler {
         /** Returns the coverage conditions that this run can detect but that have not occurred yet. */
         Set<Coverage> missing();
 
-        /** Returns whether, since the given run time, a node has responded while its data could have been stale. */
+        /**
+         * Returns whether a node has responded while its data could have been stale, at or after the given time since
+         * the start of the run.
+         */
         boolean nearMissSince(Duration time);
     }
 
@@ -116,8 +128,8 @@ public final class ScenarioScheduler {
     }
 
     /**
-     * Returns how long the cluster may take to recover from the scenario that just ended, as a time since the start of
-     * the run. Leaves time for the scenario that stops all nodes.
+     * Returns the time, relative to the start of the run, until which to wait for the cluster to recover from the last
+     * scenario. Leaves time for the final scenario, which stops all nodes.
      */
     Duration recoveryDeadline(Duration now) {
         return Collections.min(
@@ -179,7 +191,7 @@ public final class ScenarioScheduler {
                 .thenComparing(FaultScenario::stopsAll)
                 // A short run fits only a few scenarios, so start with the one that finds the most bugs.
                 .thenComparing(scenario -> scenario != FaultScenario.ISOLATED_LEADER || fitsWholeRound())
-                // Restarts can be slow, so kill the leader late in the round. Short runs are exempt, because they would
+                // Restarts can be slow, so kill the leader late in the round, unless the run is so short that it would
                 // end before the kill.
                 .thenComparing(scenario -> scenario == FaultScenario.KILLED_LEADER && fitsWholeRound()));
         scenarios.stream()
@@ -190,7 +202,7 @@ public final class ScenarioScheduler {
 
     private Plan plan(FaultScenario scenario, Duration now) {
         List<PlannedFault> planned = new ArrayList<>();
-        // All steps share a seed, so that those that target a follower choose the same one.
+        // All steps share a seed, so that every step that targets a follower chooses the same follower.
         long seed = random.nextLong();
         for (FaultScenario.Step step : supported.getOrDefault(scenario, List.of())) {
             planned.add(new PlannedFault(

@@ -56,8 +56,8 @@ final class TimedCall {
     }
 
     /**
-     * Abandons the call, unless it has just completed, in which case its result is returned. Discarding the result of a
-     * completed injection would leave a fault that is never healed.
+     * Stops waiting for the call, unless it has just completed, in which case its result is returned. Discarding the
+     * result of a completed injection would leave a fault that is never healed.
      */
     private static <T> T abandon(
             String description, CompletableFuture<T> future, Thread thread, FaultException failure) {

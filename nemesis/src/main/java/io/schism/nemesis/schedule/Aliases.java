@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
  * translated when it is read, so all other code, the help and all output use only the current names. Thread-safe.
  */
 public final class Aliases {
-    /** The former name of the key {@code targets} in {@code nightly.yaml}; a constant, for use in annotations. */
+    /**
+     * The former name of the key {@code targets} in {@code nightly.yaml}. Declared as a constant so that annotations
+     * can use it.
+     */
     public static final String CAMPAIGN_TARGETS_KEY = "places";
 
     /** All aliases. To rename something that users type, add a row here. */
@@ -68,7 +71,7 @@ public final class Aliases {
         VARIANT,
         TARGET,
         INTENSITY,
-        /** An action of {@code tune --leader-fault} and {@code simulate --fault}. */
+        /** A value of {@code tune --leader-fault} or {@code simulate --fault}. */
         LEADER_FAULT,
         PLAN_PREFIX,
         PLAN,
@@ -90,7 +93,7 @@ public final class Aliases {
         return name;
     }
 
-    /** Translates a value of {@code --faults}. Malformed items are left for the parser to report. */
+    /** Replaces the aliases in a value of {@code --faults}. Malformed items are left for the parser to report. */
     public static String faults(String list) {
         return eachItem(list, item -> {
             Matcher parts = FAULT.matcher(item);
@@ -106,14 +109,17 @@ public final class Aliases {
         });
     }
 
-    /** Translates a value of {@code --plan}. File names are returned unchanged. */
+    /** Replaces the aliases in a value of {@code --plan}. File names are returned unchanged. */
     public static String plan(String plan) {
         int start = plan.indexOf(':') + 1;
         String prefix = resolve(Kind.PLAN_PREFIX, plan.substring(0, start));
         return prefix.equals("builtin:") ? prefix + resolve(Kind.PLAN, plan.substring(start)) : plan;
     }
 
-    /** Translates the settings of a system, keeping their order. Only the settings of Ratis have aliases. */
+    /**
+     * Replaces the aliases in a system's {@code --set} settings, keeping their order. Only the settings of Ratis have
+     * aliases.
+     */
     public static Map<String, String> settings(String system, Map<String, String> settings) {
         if (!isRatis(system)) {
             return settings;
@@ -126,7 +132,7 @@ public final class Aliases {
         return current;
     }
 
-    /** Translates the name of a campaign target, such as {@code ratis 3.3.0 read=logged, local}. */
+    /** Replaces the aliases in the name of a campaign target, such as {@code ratis 3.3.0 read=logged, local}. */
     public static String campaignTarget(String name) {
         return !isRatis(name.split("[ ,]", 2)[0])
                 ? name
@@ -136,7 +142,7 @@ public final class Aliases {
     }
 
     /**
-     * Translates the value of an option.
+     * Replaces the aliases in the value of a command-line option.
      *
      * @param option the current name of the option, with its dashes
      */
@@ -183,7 +189,7 @@ public final class Aliases {
         return List.copyOf(current);
     }
 
-    /** Returns the index of the command in a command line, or the number of words if there is no command. */
+    /** Returns the index of the subcommand in a command line, or the number of arguments if there is no subcommand. */
     public static int commandIndex(List<String> args) {
         int index = !args.isEmpty() && args.get(0).equals("./schism") ? 1 : 0;
         while (index < args.size() && args.get(index).startsWith("-")) {

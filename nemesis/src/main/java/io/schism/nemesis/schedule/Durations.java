@@ -17,7 +17,7 @@ public final class Durations {
     /** Nanoseconds per unit, in the order of the pattern's groups. */
     private static final long[] NANOS = {3_600_000_000_000L, 60_000_000_000L, 1_000_000_000, 1_000_000, 1_000, 1};
 
-    /** Matches at least one unit, each at most once. */
+    /** Matches a duration with at least one unit ({@code h}, {@code m}, {@code s}, …), each used at most once. */
     private static final Pattern PATTERN =
             Pattern.compile("(-?)(?=.)" + part("h") + part("m") + part("s") + part("ms") + part("[uµμ]s") + part("ns"));
 

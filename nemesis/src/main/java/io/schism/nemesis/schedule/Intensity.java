@@ -52,7 +52,7 @@ public enum Intensity {
         return keepsQuorum;
     }
 
-    /** Returns whether this intensity includes the faults of the given one. */
+    /** Returns whether this intensity is at least {@code needed}, and so includes the faults of that intensity. */
     public boolean includes(Intensity needed) {
         return needed.compareTo(this) <= 0;
     }

@@ -163,7 +163,8 @@ public final class Parameter<T> {
     }
 
     /**
-     * Returns a copy restricted by a predicate. {@code allowed} describes the restriction, such as {@code "0 to 1"}.
+     * Returns a copy that accepts only values that match the predicate. {@code allowed} describes those values, such as
+     * {@code "0 to 1"}.
      */
     public Parameter<T> restrict(String allowed, Predicate<T> predicate) {
         return new Parameter<>(

@@ -34,7 +34,7 @@ public record PlannedFault(
             List.of(true, false),
             String::valueOf);
 
-    /** A placeholder without parameters, for looking up defaults. */
+    /** A placeholder fault that sets no parameters, for looking up the parameters' default values. */
     public static final PlannedFault DEFAULTS =
             new PlannedFault(1, Duration.ZERO, Duration.ZERO, "any", "usual", 0, Map.of());
 

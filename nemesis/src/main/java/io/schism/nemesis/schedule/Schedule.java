@@ -92,8 +92,9 @@ public final class Schedule {
     }
 
     /**
-     * Picks the variants of a family so that every second pick forces an election, if the family has such variants.
-     * Most bugs surface during leader changes, but only 4 of the 15 partition variants force an election.
+     * Picks the variants of a fault family so that every second pick forces an election, if the family has such
+     * variants. Most bugs surface during leader changes, which uniform picks would rarely cause: only 4 of the 15
+     * partition variants force an election.
      */
     private static final class Variants {
         private final Deck<AvailableFaults.Variant> forcingElection;

@@ -40,7 +40,10 @@ public record ScheduleOptions(
         }
     }
 
-    /** Returns the options for an intensity. The quiet periods are 3 s and 5 s, each capped at a fifth of the run. */
+    /**
+     * Returns the options for an intensity. The first 3 s and the last 5 s of the run are fault-free, each capped at a
+     * fifth of the run.
+     */
     public static ScheduleOptions of(Intensity intensity, Duration timeLimit) {
         Duration fifth = timeLimit.dividedBy(5);
         return new ScheduleOptions(

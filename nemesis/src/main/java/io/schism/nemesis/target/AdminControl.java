@@ -14,7 +14,7 @@ public interface AdminControl {
         /** Takes a snapshot. */
         SNAPSHOT;
 
-        /** Returns the variant name, such as {@code compact}. */
+        /** Returns the name of the fault variant that runs this action, such as {@code compact}. */
         public String id() {
             return name().toLowerCase(Locale.ROOT);
         }

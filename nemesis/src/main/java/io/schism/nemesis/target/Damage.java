@@ -40,7 +40,7 @@ public record Damage(Part part, Kind kind, int bits) {
         TRUNCATE
     }
 
-    /** Returns the variant name, such as {@code flip-wal} or {@code truncate-snapshot}. */
+    /** Returns the name of the fault variant, such as {@code flip-wal} or {@code truncate-snapshot}. */
     public String id() {
         return (kind + "-" + part).toLowerCase(Locale.ROOT);
     }

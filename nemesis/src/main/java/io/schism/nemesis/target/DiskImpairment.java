@@ -4,7 +4,9 @@ import java.time.Duration;
 
 /** A temporary disk problem on a running node. */
 public sealed interface DiskImpairment {
-    /** Returns the name used in messages and variant names, such as {@code full} or {@code slow-fsync}. */
+    /**
+     * Returns the name used in messages and in the names of fault variants, such as {@code full} or {@code slow-fsync}.
+     */
     String kind();
 
     /** A full copy-on-write disk: every write needs a new block and fails. */

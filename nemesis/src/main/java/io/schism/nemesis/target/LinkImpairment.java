@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** An impairment of the traffic on a link. Probabilities are between 0 and 1. */
 public sealed interface LinkImpairment {
-    /** Returns the name used in messages and variant names, such as {@code drop} or {@code delay}. */
+    /** Returns the name used in messages and in the names of fault variants, such as {@code drop} or {@code delay}. */
     String kind();
 
     /** Drops all traffic silently, including that of established connections, which are not reset. */

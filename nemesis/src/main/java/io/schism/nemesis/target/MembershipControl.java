@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes the cluster membership. Starts and stops only the nodes that it adds. Thread-safe. */
+/**
+ * Changes the cluster membership. Starts and stops the processes of new nodes that it creates; the caller does so for
+ * all other nodes. Thread-safe.
+ */
 public interface MembershipControl {
     /** Returns why membership changes are unsupported, with a hint, or empty if they are supported. */
     Optional<String> unsupportedReason();
@@ -37,9 +40,9 @@ public interface MembershipControl {
 
     /**
      * Adds a removed, dead node back as an empty member, with its data {@link #discard discarded}. The caller starts
-     * it.
+     * the node.
      *
-     * @return the number of bytes deleted since the node was removed
+     * @return the number of bytes of the node's data deleted since its removal
      * @throws io.schism.nemesis.FaultException if the cluster did not commit the change in time
      */
     long readmit(Node node);
@@ -79,7 +82,10 @@ public interface MembershipControl {
         return Optional.of("this system does not support learners (non-voting members)");
     }
 
-    /** Adds a node like {@link #grow()}, but as a learner, which replicates data and responds but does not vote. */
+    /**
+     * Adds a node like {@link #grow()}, but as a learner, which replicates data and responds to requests but does not
+     * vote.
+     */
     default Node addLearner() {
         throw new FaultException(learnerUnsupportedReason().orElseThrow());
     }

@@ -16,8 +16,8 @@ public interface NetworkControl {
     ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links);
 
     /**
-     * Sends probes between the nodes of these links and waits up to 500 ms for the responses. The system under test
-     * never sees the probes.
+     * Sends probes (test messages) between the nodes of these links and waits up to 500 ms for the responses. The
+     * system under test never sees the probes.
      *
      * @return the results, or empty if probing is unsupported or all links are client links
      */
@@ -38,7 +38,7 @@ public interface NetworkControl {
         /** Returns the amount of traffic affected so far, measured in {@link #unit()}. */
         long affected();
 
-        /** Returns {@code bytes} or {@code packets}. */
+        /** Returns the unit of {@link #affected()}, such as {@code bytes} or {@code packets}. */
         String unit();
 
         /** Explains why this active impairment saw no traffic. Empty if it saw traffic, or if that is unknown. */

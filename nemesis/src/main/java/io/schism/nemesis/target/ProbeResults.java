@@ -22,7 +22,7 @@ public record ProbeResults(Map<String, Optional<Duration>> roundTrips) {
         roundTrips = sorted;
     }
 
-    /** Returns the name of the link's node pair, regardless of direction. */
+    /** Returns the name of the link's two nodes, such as {@code "n1–n2"}, which is the same for both directions. */
     public static String pair(Link link) {
         boolean ordered = link.from().compareTo(link.to()) < 0;
         return (ordered ? link.from() : link.to()) + "–" + (ordered ? link.to() : link.from());

@@ -14,7 +14,7 @@ public interface ProcessControl {
     /** Returns the current state, read from the operating system. */
     State state(Node node);
 
-    /** Returns the process ID, or empty if the node is dead. A changed ID verifies a restart. */
+    /** Returns the process ID, or empty if the node is dead. A changed ID shows that the node has restarted. */
     Optional<Long> pid(Node node);
 
     /** Sends SIGKILL and waits for the process to exit. Does nothing if it is dead. */

@@ -46,7 +46,7 @@ public interface SnapshotControl {
 
     /** A snapshot that is kept until closed. */
     interface SavedSnapshot extends AutoCloseable {
-        /** Returns a revision up to which the snapshot contains all writes. */
+        /** Returns a revision such that the snapshot contains every write up to that revision. */
         long revision();
 
         /** Deletes the snapshot. */

@@ -7,7 +7,9 @@ import java.util.Optional;
  * {@link #begin}, then either {@link #commit} or {@link #cancel}, then {@link #end}. Thread-safe.
  */
 public interface UpgradeControl {
-    /** Returns why no other version is available, with a hint, or empty if one is. Called before the run. */
+    /**
+     * Returns why the nodes cannot be upgraded or downgraded, with a hint, or empty if they can. Called before the run.
+     */
     Optional<String> unsupportedReason();
 
     /** Returns the version that nodes run when no change is in progress. */
@@ -45,6 +47,6 @@ public interface UpgradeControl {
      */
     void cancel();
 
-    /** Ends the change, so that another can begin. */
+    /** Ends the version change, so that another can begin. */
     void end();
 }

@@ -73,7 +73,9 @@ class FaultContractTest {
         assertThat(fault.name()).contains("n4");
     }
 
-    /** Seeded-bug test: if the controls do nothing, a fault must either fail to inject or fail its verification. */
+    /**
+     * Runs each fault against controls that do nothing: the fault must either fail to inject or fail its verification.
+     */
     @ParameterizedTest
     @MethodSource("variants")
     void isNotVerifiedWhenPortsDoNothing(String label) {

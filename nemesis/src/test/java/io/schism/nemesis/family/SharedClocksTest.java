@@ -109,7 +109,10 @@ class SharedClocksTest {
         return duration.toNanos() / 1e9;
     }
 
-    /** Clocks driven by the test's fake time. Like the real ones, they stop and resume the process on every change. */
+    /**
+     * Clocks driven by the test's fake time. Like a real clock control, it stops and resumes the node's process
+     * whenever the skew changes.
+     */
     private final class FakeClocks implements ClockControl {
         private final Map<Node, Skewed> skews = new ConcurrentHashMap<>();
 

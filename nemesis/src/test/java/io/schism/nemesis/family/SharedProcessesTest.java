@@ -165,8 +165,8 @@ class SharedProcessesTest {
     }
 
     /**
-     * Acquires and releases holds at random. Each node must follow its highest-precedence hold, and all must run at the
-     * end.
+     * Applies and heals process faults at random. Each node must be in the highest-precedence state that its active
+     * faults require, and all nodes must run at the end.
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})

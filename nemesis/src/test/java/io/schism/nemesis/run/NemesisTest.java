@@ -102,7 +102,7 @@ class NemesisTest {
         }
     }
 
-    /** A partial injection may cause all later problems, so it is listed first. */
+    /** An injection that failed midway may cause all later problems, so the summary lists it first. */
     @Test
     void reportsPartialInjectionFirstWithItsStartTime() {
         AtomicLong clock = new AtomicLong(5);
@@ -148,7 +148,7 @@ class NemesisTest {
 
     @Test
     void extendsHoldWhileFaultIsMasked() {
-        // Given a fault that another fault masks for longer than the verification grace period
+        // Given a fault whose effect another fault hides for longer than the verification grace period
         ScriptedFault masking = new ScriptedFault("hiding", Impact.down(List.of(cluster.node(1))));
         masking.onCreate = () -> awaitCondition(() -> fault.activeCount.get() > 0);
         fault.onVerify = () -> {
@@ -580,7 +580,7 @@ class NemesisTest {
                 latch.await();
                 return;
             } catch (InterruptedException e) {
-                // Ignore the interrupt on purpose, like a control that hangs.
+                // Ignore the interrupt on purpose, like a call to the cluster that hangs.
                 Thread.onSpinWait();
             }
         }

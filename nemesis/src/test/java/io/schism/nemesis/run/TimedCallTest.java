@@ -70,7 +70,7 @@ class TimedCallTest {
         assertThat(late.get(20, TimeUnit.SECONDS)).isEqualTo("late");
     }
 
-    /** Ignores interrupts and returns once released, like a control that hangs. */
+    /** Ignores interrupts and returns only when the latch opens, like a call to the cluster that hangs. */
     private static String slow(CountDownLatch release) {
         while (true) {
             try {

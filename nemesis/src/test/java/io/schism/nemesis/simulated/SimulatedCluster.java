@@ -121,7 +121,7 @@ public final class SimulatedCluster implements ClusterView {
                 .build();
     }
 
-    /** Returns the given controls plus the process and network controls. */
+    /** Returns the controls in {@code required}, plus the process and network controls. */
     public Controls controls(Set<Control<?>> required) {
         Controls.Builder builder = Controls.builder(this, processes, network);
         required.forEach(control -> addControl(builder, control));

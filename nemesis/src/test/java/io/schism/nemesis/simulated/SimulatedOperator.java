@@ -105,7 +105,8 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized Node replace(Node member) {
-        // Must be atomic: losing the quorum midway must not leave the replacement incomplete.
+        // Add and remove in one atomic step, so that losing the quorum in between cannot leave the replacement
+        // incomplete.
         Node fresh = grow();
         members.remove(member);
         return fresh;

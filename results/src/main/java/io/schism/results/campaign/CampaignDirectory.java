@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "night";
-    /** The hour before which a campaign belongs to the previous day. */
+    /** A campaign that starts before this hour is filed under the previous day. */
     private static final int NOON = 12;
 
     private final Path path;
@@ -51,7 +51,7 @@ public final class CampaignDirectory {
         return new CampaignDirectory(path.resolveSibling(path.getFileName() + "-" + number));
     }
 
-    /** Opens an arbitrarily named directory that holds a campaign or a part of one. */
+    /** Opens a directory of any name that holds a campaign, or one part of a campaign that was split up. */
     public static CampaignDirectory at(Path directory) {
         return new CampaignDirectory(directory.toAbsolutePath().normalize());
     }

@@ -44,7 +44,7 @@ final class CampaignExports {
         return text.append("\n" + escapeMarkdown(campaign.coverage()) + "\n").toString();
     }
 
-    /** Returns all runs as JUnit XML. The canary's test case passes if the canary run was invalid. */
+    /** Returns all runs as JUnit XML. A canary (a run with a seeded bug) counts as passed if its verdict is invalid. */
     static String junit(CampaignReport campaign) {
         List<JunitXml.Case> cases = new ArrayList<>();
         Set<String> accepted = campaign.kinds().stream()

@@ -19,7 +19,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.statistics.distribution.BetaDistribution;
 
-/** The overall verdict of a campaign, with failures grouped by kind. Immutable. */
+/**
+ * The overall verdict of a campaign (the runs made by {@code nightly}), with equivalent failures grouped. Immutable.
+ */
 public final class CampaignReport {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -114,7 +116,7 @@ public final class CampaignReport {
         return day;
     }
 
-    /** Returns all runs except the canaries. */
+    /** Returns all runs except the canaries (the runs with a seeded bug). */
     List<CampaignRun> runs() {
         return runs;
     }
@@ -179,7 +181,7 @@ public final class CampaignReport {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Describes the missing runs, if any. */
+    /** Describes the planned runs that are missing from the campaign, if any. */
     Optional<String> missing() {
         return missing;
     }
@@ -205,7 +207,9 @@ public final class CampaignReport {
 
     /** The runs of one workload and target, none of which failed. */
     record PassingGroup(String target, String workload, long valid, long all) {
-        /** Returns {@code 12}, or {@code 12 of 14} if two runs were inconclusive. */
+        /**
+         * Formats the number of valid runs: {@code 12} if all were valid, or {@code 12 of 14} if two were inconclusive.
+         */
         String passed() {
             return valid == all ? Long.toString(valid) : valid + " of " + all;
         }
@@ -226,7 +230,7 @@ public final class CampaignReport {
     record InconclusiveGroup(String reason, long count, String target, String report) {}
 
     List<InconclusiveGroup> inconclusiveGroups() {
-        // Group reasons that differ only in their numbers.
+        // Ignore the numbers in a reason, so that reasons that differ only in those fall into one group.
         Function<CampaignRun, String> groupKey = run -> run.reason().replaceAll("\\d[\\d.,]*", "#");
         Map<String, List<CampaignRun>> groups = inconclusive().stream()
                 .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));

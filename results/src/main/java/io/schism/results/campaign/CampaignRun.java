@@ -82,7 +82,7 @@ public record CampaignRun(
         public static final Explanation NONE = new Explanation("", "", "", "");
     }
 
-    /** The stored value for a missing verdict. */
+    /** The value stored in {@code night.jsonl} in place of the verdict if the run ended without one. */
     private static final String FAILED = "failed";
 
     /** Successful operations per second. */
@@ -141,7 +141,9 @@ public record CampaignRun(
         return number == 0;
     }
 
-    /** Returns whether the run violated a guarantee or exceeded a limit. False for a canary. */
+    /**
+     * Returns whether the run violated a guarantee or exceeded a limit, such as one on p99 latency. False for a canary.
+     */
     public boolean hasFailure() {
         return !anomaly.isEmpty() && !canary();
     }

@@ -89,7 +89,7 @@ final class Comparisons {
         this.before = campaigns.subList(Math.max(0, campaigns.size() - MAX_CAMPAIGNS), campaigns.size());
     }
 
-    /** Describes each significant change. */
+    /** Describes each metric that differs significantly from earlier campaigns. */
     List<String> changes() {
         List<Map<String, List<CampaignRun>>> campaigns =
                 before.stream().map(campaign -> grouped(campaign.runs())).toList();
@@ -113,10 +113,10 @@ final class Comparisons {
                 .toList();
     }
 
-    /** A median of the current campaign, for export to Prometheus. */
+    /** The median of one metric for one target and workload in the current campaign, for export to Prometheus. */
     record Median(String target, String workload, String metric, double value) {}
 
-    /** Returns the medians of the current campaign. */
+    /** Returns the median of each metric per target and workload in the current campaign. */
     List<Median> medians() {
         List<Median> medians = new ArrayList<>();
         for (List<CampaignRun> group : grouped(current).values()) {

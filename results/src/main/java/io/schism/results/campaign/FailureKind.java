@@ -33,7 +33,7 @@ record FailureKind(
         String steps,
         String picture,
         boolean accepted) {
-    /** The output of {@code schism shrink}, relative to a run directory. */
+    /** The file with reproduction steps that {@code schism shrink} writes, relative to a run directory. */
     private static final String STEPS = "shrunk/steps.md";
 
     private static final String PICTURE = "picture.svg";
@@ -123,7 +123,9 @@ record FailureKind(
         return CampaignReport.report(representative);
     }
 
-    /** Returns the steps that {@code schism shrink} found for one of these runs; empty if none was shrunk. */
+    /**
+     * Returns the reproduction steps that {@code schism shrink} found for a run in the group; empty if none was shrunk.
+     */
     private static String steps(Path directory, List<CampaignRun> group) {
         for (CampaignRun run : group) {
             Path steps = directory.resolve(run.directory()).resolve(STEPS);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a call whose response the checker has abbreviated in the evidence. Stateless. */
+/** Describes a client call whose long response a checker has abbreviated in its evidence for a violation. Stateless. */
 final class AbbreviatedResponse {
     private AbbreviatedResponse() {}
 

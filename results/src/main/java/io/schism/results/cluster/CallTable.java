@@ -95,7 +95,9 @@ final class CallTable {
                                         : " (" + call.ending().label() + ")")));
     }
 
-    /** Returns the response from the history, because checkers abbreviate long responses in their evidence. */
+    /**
+     * Returns the call's full response from the history, because checkers abbreviate long responses in their evidence.
+     */
     private @Nullable Operation recorded(RecordedCall call) {
         Operation response = call.completion();
         return response == null

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param from the time of the first event, in nanoseconds since the start of the run
  */
 public record Cause(Rule rule, String description, long from) {
-    /** The patterns that can be recognized. */
+    /** The rules that identify a cause. Each recognizes one pattern of events. */
     public enum Rule {
         /** A majority of nodes lost unsynced writes in a power failure. */
         POWER_LOSS,
@@ -27,7 +27,7 @@ public record Cause(Rule rule, String description, long from) {
         LEASES_AFTER_PARTITION,
         /** Leases renewed at a new leader expired when the paused old leader resumed. */
         LEASES_AFTER_PAUSE,
-        /** Not a rule: marks a partial cause that has not been assigned its rule yet. */
+        /** Not a rule: a placeholder while a cause is being built, until its rule is assigned. */
         PART
     }
 

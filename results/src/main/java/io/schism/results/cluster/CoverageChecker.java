@@ -67,7 +67,7 @@ public record CoverageChecker(
                 .collect(Collectors.toSet());
     }
 
-    /** Describes the coverage in the result of a whole run; empty if the result has none. */
+    /** Describes the coverage counts stored in a run's overall check result; empty if there are none. */
     public static Optional<String> in(@Nullable CheckResult run) {
         return counts(run).isEmpty() ? Optional.empty() : Optional.of(describe(counts(run)));
     }

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts how often each {@link Coverage} condition occurred in a run. Counts only occurrences that the recorded run
- * proves.
+ * Counts how often each {@link Coverage} condition occurred in a run. An occurrence counts only if the recorded data
+ * proves that it happened.
  */
 final class CoverageCounter {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -37,7 +37,7 @@ final class CoverageCounter {
 
     private final RunRecord run;
     private final @Nullable Long snapshots;
-    /** All injected faults, including unverified ones: a node that they may have stopped is not assumed alive. */
+    /** All injected faults. Includes unverified faults, because those may still have stopped a node. */
     private final List<FaultWindow> begun;
 
     private final List<FaultWindow> faults;
@@ -61,7 +61,8 @@ final class CoverageCounter {
         this.leadership = roles.leaderIntervals().stream().map(this::leadership).toList();
         for (RecordedCall call : calls) {
             OperationKind kind = OperationKind.of(call.invocation());
-            // A serializable read may be stale, so it tests nothing at a stale or isolated node.
+            // Skip local (serializable) reads: they are allowed to be stale, so they cannot reveal a bug at a stale
+            // leader or an isolated node.
             if (kind == OperationKind.READ && sent(call) && !OperationKind.isLocalRead(call.invocation())) {
                 reads.add(call);
             } else if (kind == OperationKind.WRITE && call.attempted()) {
@@ -386,7 +387,7 @@ final class CoverageCounter {
         return Roles.restartsAtOnce(fault) ? CauseContext.begun(fault) : healed(fault);
     }
 
-    /** Returns the nodes whose process is dead at this moment. */
+    /** Returns the nodes whose process is dead at the given time. */
     private Set<String> dead(long time) {
         Set<String> dead = new HashSet<>();
         faults.stream()
@@ -396,7 +397,7 @@ final class CoverageCounter {
         return dead;
     }
 
-    /** Counts the moments at which the last running node died. */
+    /** Counts how often the whole cluster went down, that is, how often the last running node died. */
     private long fullClusterStops() {
         List<String> nodes = run.info().nodes();
         return faults.stream()

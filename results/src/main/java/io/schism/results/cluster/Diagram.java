@@ -63,7 +63,7 @@ public record Diagram(
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     public record Span(long since, long from, long to, Role role, long term) {}
 
-    /** A labelled period. */
+    /** A labelled period in which a node was down or its clock was skewed. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     public record Gap(long from, long to, String label) {}
 

@@ -42,7 +42,7 @@ final class DiagramSvg {
     /** A text label. */
     private record Label(String kind, String x, int y, String anchor, String text) {}
 
-    /** The template's model. */
+    /** The data that the SVG template renders. */
     private record Model(int width, int height, List<Bar> bars, List<Label> labels) {}
 
     /** Renders the given time range. */
@@ -70,7 +70,9 @@ final class DiagramSvg {
         }
     }
 
-    /** Draws a node below {@code top} and returns the y coordinate of its bottom edge. */
+    /**
+     * Draws a node's row, starting at the y coordinate {@code top}, and returns the y coordinate of its bottom edge.
+     */
     private int node(Node node, Diagram diagram, int top) {
         List<Call> calls = diagram.calls().stream()
                 .filter(call -> call.part() != Part.NONE && call.node().equals(node.name()))

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Explains why a lease expired although it was renewed in time. */
 final class LeaseExpiryCause {
     /**
-     * How long after rejoining a stale leader may still send pending lease revocations. etcd waits 7 s for each
-     * revocation.
+     * The period after a stale leader rejoins the cluster in which it may still send pending lease revocations. etcd
+     * waits 7 s for each revocation.
      */
     private static final long REVOCATION_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -55,8 +55,9 @@ final class LeaseExpiryCause {
     }
 
     /**
-     * Returns the grants and renewals of the lease. Evidence of {@code expired-early} includes them. Evidence of
-     * {@code lease-expired-early} has only a write that used the lease, so they are looked up in the history.
+     * Returns the grants and renewals of the expired lease. For the anomaly {@code expired-early}, they are part of the
+     * checker's evidence. For {@code lease-expired-early}, the evidence has only a write that used the lease, so they
+     * are looked up in the history.
      */
     private Stream<RecordedCall> renewals() {
         List<RecordedCall> evidenceCalls = context.violation().calls();
@@ -132,7 +133,7 @@ final class LeaseExpiryCause {
                         && call.invocation().time() + TimeUnit.SECONDS.toNanos(seconds) > rejoinedAt + STEP_DOWN_NANOS);
     }
 
-    /** Returns whether the fault paused the leader. A stalled fsync has the same effect. */
+    /** Returns whether the fault paused the old leader. A stalled fsync counts as a pause. */
     private static boolean paused(LeaderInterval old, FaultWindow fault) {
         return (Roles.pauses(fault) && fault.down().contains(old.node()))
                 || (fault.variant().equals("slow-fsync") && fault.targets().contains(old.node()));

@@ -21,7 +21,8 @@ final class LostLockCause {
     }
 
     /**
-     * Detects that another client acquired the lock while its holder was stalled, or was busy and had not released it.
+     * Detects that a second client acquired the lock while the first holder, which was stalled or busy, had not
+     * released it.
      */
     Optional<Cause> acquiredByAnother() {
         boolean overlappingHolds = context.violation().title().equals("lock-held-twice");
@@ -83,7 +84,10 @@ final class LostLockCause {
                 .findFirst();
     }
 
-    /** Returns whether {@code acquired} returned the fencing token that {@code use} presented. */
+    /**
+     * Returns whether the lock acquisition {@code acquired} returned the fencing token that the call {@code use}
+     * presented.
+     */
     private static boolean issuedTokenOf(RecordedCall acquired, RecordedCall use) {
         return acquired.invocation().process() == use.invocation().process()
                 && use.completion() != null

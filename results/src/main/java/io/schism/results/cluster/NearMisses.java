@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Finds near misses: reads that a node served while it was partitioned from the majority, and so could not confirm with
- * a quorum. Such a read is not a violation unless a newer write exists, but a longer fault may turn it into one.
+ * a quorum. Such a read is a violation only if it missed a newer write, which a longer partition makes more likely.
  * Stateless.
  */
 public final class NearMisses {

@@ -96,7 +96,7 @@ final class Roles {
         return spans.getOrDefault(node, List.of());
     }
 
-    /** Returns the node's leadership span that covers the whole given period, if any. */
+    /** Returns the period in which the node was leader that covers all of {@code from} to {@code to}, if any. */
     Optional<Span> leaderSpan(String node, long from, long to) {
         return of(node).stream()
                 .filter(span -> span.role() == Role.LEADER && span.from() <= from && span.to() >= to)

@@ -105,7 +105,7 @@ public final class RunDiagram {
         return violation == null ? List.of() : CallTable.of(run, violation);
     }
 
-    /** Returns a caption for the drawn messages, or an empty string if there are none. */
+    /** Returns a caption for the messages between nodes that the diagram draws, or an empty string if it draws none. */
     public String messages() {
         Traffic traffic = run.traffic();
         List<Message> drawn = traffic.messages();
@@ -141,7 +141,10 @@ public final class RunDiagram {
         return json;
     }
 
-    /** Returns the initial time range, from the cause to the violation, or null to show the whole run. */
+    /**
+     * Returns the time range that the diagram shows initially, from the cause to the violation, or null for the whole
+     * run.
+     */
     private long @Nullable [] view() {
         if (violation == null) {
             return null;
@@ -198,7 +201,9 @@ public final class RunDiagram {
         return calls;
     }
 
-    /** Returns the call as it appears in the evidence, where long responses are reduced to the relevant part. */
+    /**
+     * Returns the call as it appears in the checker's evidence, where long responses are reduced to the relevant part.
+     */
     private Optional<RecordedCall> evidence(long invocation) {
         return violation == null
                 ? Optional.empty()
@@ -222,7 +227,7 @@ public final class RunDiagram {
         return text.length() <= MAX_LABEL_LENGTH ? text : text.substring(0, MAX_LABEL_LENGTH) + "…";
     }
 
-    /** Describes a request to a revisioned store and the relevant part of its response. */
+    /** Describes a request to a store with revisions, such as etcd, and the relevant part of its response. */
     private String revisionedLabel(Operation invocation, Map<?, ?> response) {
         if (response.get("changes") instanceof List<?> changes) {
             Object revision = violation == null ? null : violation.details().get("revision");

@@ -93,7 +93,10 @@ final class StaleReadCause {
                 : read + " after consulting " + leader + ", which still believed that it led term " + interval.term();
     }
 
-    /** Returns the leader behind the response: the called node, or the leader that it followed throughout the call. */
+    /**
+     * Returns the leader whose state the response reflects: the called node itself, or the leader that this node
+     * followed throughout the call.
+     */
     private Optional<LeaderInterval> servingLeader(String calledNode, long begun, long respondedAt) {
         return context.roles()
                 .leaderSpan(calledNode, begun, respondedAt)

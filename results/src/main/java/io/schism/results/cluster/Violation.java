@@ -33,8 +33,8 @@ record Violation(
     }
 
     /**
-     * Returns all violations. An element is empty if its evidence has no calls, or if an invalid result has no
-     * evidence.
+     * Returns all violations of the run. An element is empty if the checker's evidence for it has no calls, or if a
+     * checker reported an invalid result without evidence.
      */
     static List<Optional<Violation>> all(RunRecord run) {
         List<Optional<Violation>> all = new ArrayList<>();
@@ -68,7 +68,10 @@ record Violation(
         }
     }
 
-    /** Returns the call that the checker identifies by history index or revision, or else the last successful call. */
+    /**
+     * Returns the offending call: the one that the checker identifies by history index or revision, or else the last
+     * successful call.
+     */
     private static RecordedCall offending(List<RecordedCall> calls, Map<String, @Nullable Object> details) {
         for (RecordedCall call : calls) {
             if (call.completion() != null) {

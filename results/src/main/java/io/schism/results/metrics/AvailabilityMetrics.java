@@ -38,11 +38,11 @@ public record AvailabilityMetrics(
         @JsonProperty("byFamily") Map<String, Family> families,
         List<Downtime> faults) {
     /**
-     * The longest unavailability of one kind of operation.
+     * The longest unavailability of either reads or writes.
      *
-     * @param longest in the whole run
-     * @param withMajority while faults left a majority of the nodes in service
-     * @param withoutFault while no fault was active
+     * @param longest the longest unavailability in the whole run
+     * @param withMajority the longest unavailability while faults left a majority of the nodes in service
+     * @param withoutFault the longest unavailability while no fault was active
      */
     public record Gaps(
             @JsonProperty("longestGapMs") double longest,

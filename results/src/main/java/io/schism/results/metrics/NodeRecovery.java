@@ -11,8 +11,9 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * The times at which each node served requests. A killed node is <em>healed</em> once its process restarts, but serves
- * requests only after it has caught up, even if the cluster was available throughout. Immutable.
+ * Measures how long nodes take to serve requests again after a fault. A kill counts as <em>healed</em> once the process
+ * restarts, but the node serves requests only after it has caught up, even if the cluster was available throughout.
+ * Immutable.
  */
 public final class NodeRecovery {
     private final Map<String, TreeSet<Long>> responseTimes = new HashMap<>();

@@ -58,7 +58,9 @@ public record OperationMetrics(
         return metrics;
     }
 
-    /** Returns the total of one kind of operation, named by its id. */
+    /**
+     * Returns the combined metrics of all calls of one kind, such as reads. The result's {@code f} is the kind's id.
+     */
     static OperationMetrics of(OperationKind kind, List<RecordedCall> calls) {
         Count count = new Count();
         calls.stream().filter(call -> call.kind() == kind).forEach(count::add);

@@ -27,7 +27,7 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         return calls;
     }
 
-    /** The outcome of a call, with {@code fail} split into its two meanings. */
+    /** The outcome of a call. Splits Jepsen's {@code fail} into a failed precondition and unavailability. */
     public enum Ending {
         /** {@code ok}: the call took effect. */
         OK("ok", "ok"),
@@ -51,7 +51,7 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
             return this == OK || this == PRECONDITION_FAILED;
         }
 
-        /** Returns the id that scripts and CSS classes use. */
+        /** Returns the id that the HTML report's scripts and CSS classes use. */
         public String id() {
             return id;
         }
@@ -67,7 +67,7 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         return OperationKind.of(invocation);
     }
 
-    /** Returns the outcome, distinguishing the two kinds of failure. */
+    /** Returns the outcome, distinguishing a failed precondition from unavailability. */
     public Ending ending() {
         return switch (outcome()) {
             case OK -> Ending.OK;

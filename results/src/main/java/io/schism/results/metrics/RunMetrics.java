@@ -43,7 +43,7 @@ public record RunMetrics(
                 last < 0 ? 0 : last - first);
     }
 
-    /** Returns the total of all reads and writes. */
+    /** Returns the combined metrics of all reads and writes. */
     public OperationMetrics all() {
         return operations.get(operations.size() - 1);
     }
