@@ -110,7 +110,7 @@ public final class SampleRuns {
                 List.of());
     }
 
-    /** Returns a run with a G-single cycle and the given diagram. */
+    /** Returns a run whose evidence is a G-single cycle, with {@code drawing} as the checker's SVG diagram. */
     public static RunRecord transactions(String drawing) {
         List<Operation> operations = List.of(
                 transaction(0, 0, Type.INVOKE, List.of(List.of("append", "x", 1L))),

@@ -55,7 +55,11 @@ public final class FinalReads implements Checker {
         this.reads = reads;
     }
 
-    /** Creates the final reads for a workload with one key per operation. */
+    /**
+     * Creates the final reads for a workload with one key per operation.
+     *
+     * @param read the name of the workload's read operation
+     */
     public static FinalReads ofKeys(String read) {
         return new FinalReads(
                 operation -> operation.key() == null ? List.of() : List.of(operation.key()),

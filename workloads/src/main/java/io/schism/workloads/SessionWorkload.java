@@ -7,7 +7,10 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import java.util.List;
 
-/** A workload in which each client uses one session. {@link io.schism.workloads.catalog.Workloads} lists them all. */
+/**
+ * A workload in which each client uses one {@link Session}. {@link io.schism.workloads.catalog.Workloads} lists all
+ * such workloads.
+ */
 public interface SessionWorkload extends Workload {
     /** Returns the description shown in help and in the reference. */
     Description description();

@@ -94,7 +94,7 @@ public interface Workload {
         return Generators.nothing();
     }
 
-    /** Returns the options that {@link #checkers} uses. Empty by default. */
+    /** Returns the names of the checker options that {@link #checkers} reads. Empty by default. */
     default Set<CheckerOptions.Name> checkerOptions() {
         return Set.of();
     }

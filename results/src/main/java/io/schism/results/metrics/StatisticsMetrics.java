@@ -17,12 +17,12 @@ public record StatisticsMetrics(
         long operations,
         @Nullable Double okPerSecond,
         @Nullable Kind all) {
-    /** The metrics of one group of calls. */
+    /** The latencies of a group of client calls, such as all calls of the run. */
     record Kind(@Nullable Latencies latencyMs) {}
 
     record Latencies(double p50, double p99) {}
 
-    /** Returns the metrics in a run's result; empty if it has none. */
+    /** Extracts the {@link Statistics} checker's metrics from a run's result; empty if the result has none. */
     public static Optional<StatisticsMetrics> in(@Nullable CheckResult result) {
         return AvailabilityMetrics.find(result, new Statistics().name())
                 .map(found -> Json.convert(found.details(), StatisticsMetrics.class));

@@ -21,8 +21,8 @@ final class ChartData {
     private static final int MIN_INTERVALS = 20;
     private static final int CALLS_PER_INTERVAL = 10;
     /**
-     * The number of time slices per percentile interval. Calls are counted per slice, which gives more detail when the
-     * reader zooms in.
+     * The number of time slices in each interval over which latency percentiles are computed. Calls are counted per
+     * slice, which gives more detail when the reader zooms in.
      */
     private static final int SLICES = 10;
 
@@ -144,7 +144,7 @@ final class ChartData {
         return sorted[Math.min(sorted.length - 1, (int) Math.ceil(quantile * sorted.length) - 1)];
     }
 
-    /** Counts the served calls and the other completions per node and slice. */
+    /** Counts, per node and time slice, the completed calls that the node served and those that it did not. */
     private List<Map<String, Object>> nodes() {
         List<Map<String, Object>> nodes = new ArrayList<>();
         for (String node : !info.hasPinnedClients() ? List.<String>of() : info.nodes()) {

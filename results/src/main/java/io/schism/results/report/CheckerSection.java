@@ -21,8 +21,8 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
     }
 
     /**
-     * Returns at most {@value #MAX_SECTIONS} sections. A result that is not valid is followed by its parts, worst
-     * first. The parts of a valid result are omitted, because its reason summarizes them.
+     * Returns at most {@value #MAX_SECTIONS} sections. An invalid or unknown result is followed by the results of its
+     * nested checkers, worst verdict first. Those of a valid result are omitted, because its reason summarizes them.
      */
     static List<CheckerSection> of(List<CheckResult> checkers) {
         List<CheckerSection> sections = new ArrayList<>();

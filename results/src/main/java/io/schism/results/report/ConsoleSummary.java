@@ -158,7 +158,7 @@ public final class ConsoleSummary {
             rows.add(row("writes", metrics.writes(), availability.longestWrite()));
         }
         table(rows);
-        // A campaign compares its outage limit with the unavailability while a majority was up.
+        // Also print the unavailability while a majority was up, which a campaign checks against its outage limit.
         if (gaps.stream().anyMatch(kind -> !kind.longest().equals(kind.withMajority()))) {
             unavailability("max unavailable with a majority up", gaps, Tables.Gaps::withMajority);
         }

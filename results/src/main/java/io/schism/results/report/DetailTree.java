@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The template model for a checker's details. A node is a text, an object or a table; the other components are empty.
+ * The template model for a checker's details. Each tree node is a scalar, a JSON object or a table; the record
+ * components for the other two forms are empty.
  *
  * @param text a scalar value
  * @param branches the members of an object

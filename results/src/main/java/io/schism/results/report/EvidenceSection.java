@@ -91,7 +91,7 @@ record EvidenceSection(
             @Nullable RunInfo info,
             int maxSurroundingCalls) {}
 
-    /** Creates the section and adds its drawings to {@code drawings}, by id. */
+    /** Creates the section and adds the data of its timelines to {@code drawings}, keyed by timeline id. */
     static EvidenceSection of(
             int number,
             boolean collapsed,

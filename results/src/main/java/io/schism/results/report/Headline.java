@@ -82,7 +82,10 @@ public record Headline(String verdict, String glyph, String meaning, String reas
         };
     }
 
-    /** Describes the extent of the first invalid checker's violations: {@code  in 10 of 36 keys, first at 19.700 s}. */
+    /**
+     * Describes how many violations the first checker with an invalid verdict found, and when: {@code  in 10 of 36
+     * keys, first at 19.700 s}.
+     */
     private static String extent(List<CheckResult> checkers) {
         CheckResult firstInvalid = checkers.stream()
                 .filter(checker -> checker.verdict() == Verdict.INVALID)

@@ -20,8 +20,8 @@ final class LatencyPoints {
     private LatencyPoints() {}
 
     /**
-     * Returns four numbers per point: completion time and latency in microseconds, index of the operation name, and
-     * process.
+     * Returns the sampled calls as a flat array with four numbers per call: completion time and latency in
+     * microseconds, index of the operation name in {@code functions}, and process.
      */
     static long[] of(List<RecordedCall> calls, List<String> functions) {
         List<RecordedCall> kept = sample(calls);

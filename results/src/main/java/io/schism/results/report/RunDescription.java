@@ -76,7 +76,10 @@ final class RunDescription {
                 + ": " + String.join(", ", outcomes(metrics)) + bookkeeping(metrics) + ".";
     }
 
-    /** Returns {@code 2,330 ok (76/s)}, {@code 1,100 failed (593 precondition, 507 unavailable)} and so on. */
+    /**
+     * Formats the number of operations per outcome: {@code 2,330 ok (76/s)}, {@code 1,100 failed (593 precondition, 507
+     * unavailable)} and so on.
+     */
     static List<String> outcomes(RunMetrics metrics) {
         OperationMetrics all = metrics.all();
         List<String> causes = new ArrayList<>();
@@ -93,14 +96,17 @@ final class RunDescription {
                 Formats.count(all.info()) + " indeterminate");
     }
 
-    /** Returns a suffix that counts the operations excluded from the totals; empty if there are none. */
+    /**
+     * Returns a suffix that counts the bookkeeping operations, such as watch polls and keep-alives, which the totals
+     * exclude; empty if there are none.
+     */
     static String bookkeeping(RunMetrics metrics) {
         return metrics.bookkeeping() == 0
                 ? ""
                 : ", plus " + Formats.count(metrics.bookkeeping(), "bookkeeping operation");
     }
 
-    /** Returns {@code 17 × channel closed (20.100 s to 20.300 s)}. */
+    /** Formats a group of unexpected errors: {@code 17 × channel closed (20.100 s to 20.300 s)}. */
     static String error(UnexpectedErrors.Group error) {
         String when = error.count() == 1
                 ? "at " + Formats.timestamp(error.first())
@@ -108,7 +114,7 @@ final class RunDescription {
         return Formats.count(error.count()) + " × " + error.message() + " (" + when + ")";
     }
 
-    /** Returns {@code 3 injected, 3 verified, 2 healed}. */
+    /** Formats the number of faults that reached each stage: {@code 3 injected, 3 verified, 2 healed}. */
     static String faultCounts(List<FaultWindow> faults) {
         List<FaultWindow> begun = begun(faults);
         if (begun.isEmpty()) {
@@ -120,7 +126,9 @@ final class RunDescription {
                         begun.stream().filter(fault -> fault.healed() != null).count()) + " healed";
     }
 
-    /** Returns {@code partition × 2}, {@code kill × 1} and so on, in order of first injection. */
+    /**
+     * Formats the number of faults per family, in order of first injection: {@code partition × 2}, {@code kill × 1}.
+     */
     static List<String> faultFamilies(List<FaultWindow> faults) {
         Map<String, Long> families = begun(faults).stream()
                 .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.counting()));

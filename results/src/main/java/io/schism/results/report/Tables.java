@@ -69,7 +69,7 @@ final class Tables {
         }
     }
 
-    /** The metrics of one operation. */
+    /** The outcome counts and latencies of one operation type, such as {@code read}. */
     record Metrics(
             String f,
             String total,

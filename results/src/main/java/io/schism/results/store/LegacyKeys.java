@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Translates the keys and ids of files that were written before format version 1. Every table maps an old spelling to
- * the current one, so an old spelling must never be reused. The old coverage keys are in {@link
- * io.schism.nemesis.Coverage}.
+ * Translates the JSON keys and ids in result files that were written before format version 1. Every table maps an old
+ * spelling to the current one, so an old spelling must never be reused. The old coverage keys are in
+ * {@link io.schism.nemesis.Coverage}.
  */
 final class LegacyKeys {
     private static final Map<String, String> VERDICT =

@@ -61,7 +61,7 @@ final class MessageFile {
     }
 
     /**
-     * Returns the time of the second-to-last successful response in the evidence of the first violation. The bug
+     * Estimates when the first violation originated: at the second-to-last successful response in its evidence. The bug
      * usually occurs around then, whereas the last response may be a much later final read.
      */
     static OptionalLong violationOrigin(CheckResult result) {

@@ -52,7 +52,7 @@ record VerdictFile(
         return new CheckResult("run", verdict, reason, Map.of(), List.of(), checkers);
     }
 
-    /** Parses a verdict. An unrecognized value is unknown, never valid. */
+    /** Parses a verdict id. An unrecognized id yields {@link Verdict#UNKNOWN}, never {@link Verdict#VALID}. */
     static Verdict verdict(String id) {
         return Arrays.stream(Verdict.values())
                 .filter(verdict -> verdict.id().equals(id))

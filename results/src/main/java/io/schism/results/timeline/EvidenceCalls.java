@@ -58,8 +58,8 @@ public final class EvidenceCalls {
     }
 
     /**
-     * Returns only the calls of the given transactions, or all calls if none match. The evidence's other calls only
-     * establish the version order, and may have happened much later.
+     * Returns the calls of the transactions in a dependency cycle, given their invocation indices, or all calls if none
+     * match. The evidence's other calls only establish the version order, and may have happened much later.
      */
     public static List<RecordedCall> core(List<RecordedCall> calls, Collection<Long> transactions) {
         List<RecordedCall> core = calls.stream()

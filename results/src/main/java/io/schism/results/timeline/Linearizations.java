@@ -54,7 +54,7 @@ public record Linearizations(long failing, List<List<Step>> paths, List<String> 
         return new Linearizations(failing.longValue(), paths, states);
     }
 
-    /** Returns a copy without paths, for timelines that are too large to show them. */
+    /** Returns a copy without the possible call orders ({@link #paths}), for timelines too large to show them. */
     public Linearizations withoutPaths() {
         return new Linearizations(failing, List.of(), states);
     }

@@ -35,11 +35,11 @@ final class Comparison {
     }
 
     /**
-     * One value of a run.
+     * One run's cell in a row of the comparison table.
      *
      * @param text the displayed text
      * @param comparisonKey the value to compare: a {@link Double} by ratio, anything else by equality; null to never
-     *     highlight it
+     *     highlight the row
      */
     private record Value(String text, @Nullable Object comparisonKey) {
         private static final Value NONE = new Value("–", null);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Sends responses. The headers stop a browser from running a recorded file as a page. */
+/** Sends HTTP responses, with headers that stop a browser from executing a file recorded in a run as a web page. */
 final class HttpReply {
     static final int BAD_REQUEST = 400;
     static final int FORBIDDEN = 403;

@@ -124,7 +124,8 @@ class CampaignReportTest {
             add("set", i < 1 ? Verdict.VALID : Verdict.UNKNOWN, "", "kill@one");
         }
 
-        // The expected bounds solve (1 - p)^10 = 0.05 for register, and 1 - p^10 = 0.05 for set.
+        // The 95 % upper bounds on the failure rate p solve (1 - p)^10 = 0.05 for the register workload, and 1 - p^10 =
+        // 0.05 for the set workload.
         assertThat(report().passing())
                 .extracting(row -> row.workload() + " " + row.passed() + " " + row.bound())
                 .containsExactly("register 10 26 %", "set 1 of 10 99 %");

@@ -18,7 +18,8 @@ class ComparisonsTest {
 
     @Test
     void agreesWithATableOfTheTDistribution() {
-        // Five campaigns with a log standard deviation of 0.1. With four degrees of freedom, t = 2.776 gives p = 0.05.
+        // Five campaigns whose metric has a standard deviation of 0.1 on a log scale. With four degrees of freedom, t =
+        // 2.776 gives p = 0.05.
         double[] campaigns = DoubleStream.of(-1, -1, 0, 1, 1)
                 .map(each -> Math.expm1(4 + each / 10))
                 .toArray();

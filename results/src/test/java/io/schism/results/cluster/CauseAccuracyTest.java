@@ -183,7 +183,10 @@ class CauseAccuracyTest {
         return run.faults().stream().filter(fault -> fault.verified() && CauseContext.begun(fault) == moment);
     }
 
-    /** Returns whether the node considered itself leader of the term at this time. */
+    /**
+     * Returns whether a node considered itself leader of a term at the given time. {@code node} and {@code term} are
+     * group numbers in {@code match}.
+     */
     private static boolean leads(RunRecord run, Matcher match, int node, int term, long moment) {
         return run.roles().stream()
                 .filter(change -> change.node().equals(match.group(node)) && change.time() <= moment)
@@ -192,7 +195,9 @@ class CauseAccuracyTest {
                 .isPresent();
     }
 
-    /** Returns whether a later term had a leader by this time. */
+    /**
+     * Returns whether, by the given time, a node had led a later term than the one in the match's {@code term} group.
+     */
     private static boolean replaced(RunRecord run, Matcher match, int term, long moment) {
         return run.roles().stream()
                 .anyMatch(change -> change.role() == Role.LEADER

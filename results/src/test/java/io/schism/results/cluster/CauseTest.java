@@ -137,7 +137,7 @@ class CauseTest {
                 .isEmpty();
     }
 
-    /** Terms restart after a restore, so n1's term 5 does not supersede an earlier term. */
+    /** Raft terms restart when the cluster is restored from a backup, so n1's term 5 does not supersede n3's term 2. */
     @Test
     void findsNoCauseAcrossRestore() {
         roles.add(role("n3", 3, Role.LEADER, 2));

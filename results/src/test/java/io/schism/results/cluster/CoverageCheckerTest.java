@@ -68,8 +68,8 @@ class CoverageCheckerTest {
     }
 
     /**
-     * The injection of the unverified kill lasted from 9 s to 13 s, so the old leader may have been dead during the
-     * election.
+     * Injecting the kill of n3 took from 9 s to 13 s and was not verified, so this old leader may already have been
+     * dead when n1 was elected.
      */
     @Test
     void countsNoReadOfALeaderThatMayHaveBeenDead() {

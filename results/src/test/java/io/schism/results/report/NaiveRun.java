@@ -110,7 +110,7 @@ final class NaiveRun {
                 - ops.stream().mapToDouble(Op::start).min().orElseThrow();
     }
 
-    /** Returns the nearest-rank percentile. */
+    /** Returns a latency percentile (nearest rank) of the successful operations of the given kinds. */
     double latency(String kinds, int percentile) {
         double[] sorted = ops.stream()
                 .filter(op -> op.is(kinds, "ok"))
@@ -120,7 +120,10 @@ final class NaiveRun {
         return sorted[(int) Math.ceil(sorted.length * percentile / 100.0) - 1];
     }
 
-    /** Returns the longest time between two responses, optionally leaving out the power failure of all nodes. */
+    /**
+     * Returns the longest time between two responses. {@code withMajority} excludes the time in which the run's power
+     * failure had all nodes down.
+     */
     double unavailability(String kind, boolean withMajority) {
         List<Double> times = new ArrayList<>();
         ops.stream()

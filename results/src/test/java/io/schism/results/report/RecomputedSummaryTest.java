@@ -179,7 +179,10 @@ class RecomputedSummaryTest {
         return History.of(events);
     }
 
-    /** Runs the checkers that produce numbers. The verdict is set to valid, because only then is coverage printed. */
+    /**
+     * Runs the statistics, availability and coverage checkers. The verdict is set to valid, because the summary prints
+     * coverage only for valid runs.
+     */
     private CheckResult measure() {
         Budget budget = Budget.ofDefaults();
         List<CheckResult> parts = List.of(

@@ -48,7 +48,7 @@ public interface Leases {
     }
 
     /**
-     * The state of the store when it responded.
+     * The response header of a batch of lease requests: the store's term and revision when it responded.
      *
      * @param term the leader's term, or 0 if it is unknown or changed during the batch
      * @param revision the store's revision

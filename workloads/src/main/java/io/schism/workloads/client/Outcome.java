@@ -33,7 +33,7 @@ public record Outcome(
         return new Outcome(Operation.Type.OK, value, null, null, false);
     }
 
-    /** Returns a failed precondition: the operation did not take effect and never will. */
+    /** Returns the outcome of an operation whose precondition failed: it did not take effect and never will. */
     public static Outcome fail(String error) {
         return fail(ErrorKind.PRECONDITION_FAILED, error);
     }

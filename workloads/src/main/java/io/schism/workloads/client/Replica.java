@@ -35,8 +35,8 @@ public interface Replica {
      * The status of a node.
      *
      * @param node the node's name
-     * @param coherent whether term, vote and leadership were read atomically, and the term is the one that must survive
-     *     a restart; otherwise they are only hints
+     * @param coherent whether term, vote and leadership were read atomically, with the term being Raft's persistent
+     *     {@code currentTerm}; otherwise these three are only hints
      * @param isLeader whether the node is the leader in this term
      * @param term the current term
      * @param vote the node it voted for in this term; empty if it has not voted or the system does not report votes

@@ -101,7 +101,7 @@ public final class RequestInterpreter {
         return new TxnResult(revision, holds, responses);
     }
 
-    /** Evaluates a comparison against the state before the outermost request. */
+    /** Evaluates a comparison against the state before the top-level transaction, even inside a nested transaction. */
     private boolean holds(Comparison comparison) {
         List<Entry> old = new ArrayList<>(keys.range(comparison.keys()));
         old.removeIf(entry -> before.containsKey(entry.key()));

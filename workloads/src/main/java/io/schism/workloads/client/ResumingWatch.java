@@ -15,8 +15,8 @@ public final class ResumingWatch implements AutoCloseable {
     private static final int MAX_BATCHES = 50;
     private static final int MAX_IDLE_POLLS = 4;
     /**
-     * The time limit of one call. It is below the harness's operation timeout, because the events of an operation that
-     * times out are not recorded.
+     * The time limit of one {@link #follow} or {@link #catchUp} call. It is below the harness's operation timeout,
+     * because the events of an operation that times out are not recorded.
      */
     private static final Duration OPERATION_TIME_LIMIT = Duration.ofMillis(1_500);
 

@@ -21,9 +21,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Implements keys, ranges and transactions on a {@link RevisionedStore}. Rotates among equivalent request forms, such
- * as a get and a transaction containing only that get, because a bug may affect only one of them. Thread-safe if the
- * store is.
+ * Implements single-key operations, range reads and transactions on a {@link RevisionedStore}. Rotates among equivalent
+ * request forms, such as a get and a transaction containing only that get, because a bug may affect only one of them.
+ * Thread-safe if the store is.
  */
 public final class RevisionedKeyValue implements Ranges, Pages, Transactions {
     private final RevisionedStore store;

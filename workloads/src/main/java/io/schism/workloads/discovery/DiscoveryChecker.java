@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Checks that every list of service instances contains all that are definitely alive and none that is definitely dead.
  *
  * <p>Each list is expanded into one read per instance, and {@link FaultAwareLeaseChecker} checks those reads like
- * leased keys. A listed instance that was never registered is a {@code ghost}. The view of a follower that has caught
- * up with the store counts as a list. An unlisted instance is skipped if its last operation is more than a minute from
- * the list.
+ * leased keys. A listed instance that was never registered is a {@code ghost} anomaly. The view of a watching client
+ * ({@link Follower}) that has caught up with the store counts as a list. No read is created for an instance that is
+ * absent from a list if the instance's last operation is more than a minute before or after that list.
  */
 final class DiscoveryChecker implements Checker {
     private static final String NAME = "discovery";
@@ -126,8 +126,9 @@ final class DiscoveryChecker implements Checker {
         }
 
         /**
-         * Returns the value of an expanded read. It includes the revision of the list, because a keep-alive counts only
-         * if the node that acknowledged it was still the leader at that revision.
+         * Returns the result of one instance's read, derived from a list. It includes the list's revision, because the
+         * lease checker requires a keep-alive to have extended the lease only if the node that acknowledged it was
+         * still the leader at that revision.
          */
         private static Object readValue(Map<?, ?> list, boolean found) {
             return list.get(DiscoveryWorkload.REVISION) instanceof Long revision

@@ -187,8 +187,9 @@ public final class Context {
     }
 
     /**
-     * SplitMix64: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators", OOPSLA 2014, section 4.
-     * Every step creates a new instance from the context's random value, which keeps generators pure. Not thread-safe.
+     * The SplitMix64 random number generator: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators",
+     * OOPSLA 2014, section 4. Each step of an operation generator seeds a new instance from the context's random value,
+     * which keeps operation generators pure. Not thread-safe.
      */
     private static final class SplitMix implements RandomGenerator {
         private static final long GAMMA = 0x9E3779B97F4A7C15L;

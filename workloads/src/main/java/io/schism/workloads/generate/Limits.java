@@ -159,7 +159,10 @@ final class Limits {
      */
     record Stagger(long interval, boolean random, long due, Generator inner) implements Generator {
         static final long NOT_STARTED = -1;
-        /** The maximum lag to catch up on, in nanoseconds: longer than a scheduler hiccup, shorter than a fault. */
+        /**
+         * How far the schedule may fall behind before missed operations are dropped, in nanoseconds: longer than a
+         * thread scheduling delay, shorter than a fault.
+         */
         private static final long MAX_LAG_NANOS = 10_000_000;
 
         @Override

@@ -50,19 +50,19 @@ public final class UniqueIdsWorkload implements SessionWorkload {
         return new UniqueIdsClient(session.require(KeyValue.class));
     }
 
-    /** Operations have no key, because all processes and keys share one ID sequence. */
+    /** Emits ID requests without a history key, because all processes and store keys share one ID sequence. */
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.repeat(random -> Task.of(GENERATE, (long) random.nextInt(KEYS)));
     }
 
-    /** Generates one more ID per thread, which detects a rollback at the very end of the run. */
+    /** Requests one more ID per thread, which reveals whether the store rolled back at the very end of the run. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, generator(options))));
     }
 
-    /** Checks monotonicity only for numeric IDs from Schism's own runs. */
+    /** Checks that IDs are unique and, for numeric IDs in histories that Schism recorded, that they increase. */
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         if (!options.ownRun()) {

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates the requests that users send to the API servers: mostly lists and updates of a few objects. Immutable.
+ * Generates the requests that users send to Kubernetes API servers: mostly lists and updates of a few objects.
+ * Immutable.
  *
  * @param values the counter from which the next unique value is derived
  * @param leases whether to attach some objects to leases
@@ -69,7 +70,10 @@ record ApiRequestGenerator(long values, boolean leases, Set<Feature> extras) imp
         return Task.of(draw == 99 && extras.contains(Feature.COMPACTION) ? COMPACT : LIST, Map.of());
     }
 
-    /** Returns a cached list if the store supports watch progress requests, otherwise a list from the store. */
+    /**
+     * Returns a task that lists all objects: from the API server's watch cache if the store supports watch progress
+     * requests, otherwise from the store.
+     */
     static Task list(Set<Feature> extras) {
         return Task.of(extras.contains(Feature.PROGRESS) ? CACHED_LIST : LIST, Map.of());
     }

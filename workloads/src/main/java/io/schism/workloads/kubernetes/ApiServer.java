@@ -40,7 +40,7 @@ final class ApiServer implements Client {
     private final WatchCache cache;
     /** The lease shared by new objects, or 0 if there is none. */
     private long sharedLease;
-    /** The version of the compaction key when this server last saw it. */
+    /** The last seen version of {@code compact_rev_key}, the key that API servers race to update before compacting. */
     private long compactionKeyVersion;
     /** The number of list requests so far. */
     private int listCount;

@@ -100,8 +100,8 @@ final class WatchCache implements AutoCloseable {
     }
 
     /**
-     * Applies watch responses, requesting progress notifications, until the cache reaches the given revision or the
-     * time for one operation is up.
+     * Applies watch responses, requesting progress notifications, until the cache reaches the given revision or
+     * {@link #FOLLOW_TIMEOUT} has passed.
      *
      * @return the watch responses, in the form that the checker expects
      * @throws StoreException if the watch fails before delivering any response

@@ -85,7 +85,9 @@ final class LeaseGenerator implements Generator {
             int lateKeepAlives) {
         static final Group EMPTY = new Group(0, 0, 0, 0, 0, false, Phase.EMPTY, 0, 0, 0, 0);
 
-        /** Returns a small, short-lived group, as locks would use. Most such groups are revoked. */
+        /**
+         * Returns a small group of short-lived leases, like those that back locks. Most such groups end by revocation.
+         */
         static Group shortLived(long number, RandomGenerator random, long now) {
             long ttl = SECOND * (random.nextBoolean() ? 2 : 3 + random.nextInt(8));
             long life = (100 + random.nextInt(2_000)) * MILLI;

@@ -29,11 +29,13 @@ final class LockClient implements Client {
         NONE,
         /** The client checks that it still holds the lock before it uses the resource. */
         CHECKED,
-        /** The resource rejects any number below the highest it has seen. The number is the lock's fencing token. */
+        /**
+         * Each write carries the lock's fencing token, and the resource rejects tokens below the highest it has seen.
+         */
         FENCED,
-        /** Like {@link #FENCED}, but the number is the holder's clock time when it acquired the lock. */
+        /** Like {@link #FENCED}, but the token is replaced by the holder's clock time when it acquired the lock. */
         FENCED_BY_CLOCK,
-        /** Like {@link #FENCED}, but the number is one more than the highest that the resource has seen. */
+        /** Like {@link #FENCED}, but the token is replaced by the highest number the resource has seen, plus one. */
         FENCED_BY_NEXT
     }
 
@@ -82,7 +84,10 @@ final class LockClient implements Client {
         };
     }
 
-    /** Checks the lock. A process that has lost it discards its token and therefore does not use the resource. */
+    /**
+     * Checks whether this process still holds the lock. If not, discards the fencing token, so that the process does
+     * not use the resource.
+     */
     private Outcome check() {
         boolean held = token.isPresent() && lock.holds(token.getAsLong());
         token = held ? token : OptionalLong.empty();
@@ -107,8 +112,8 @@ final class LockClient implements Client {
     }
 
     /**
-     * Writes to the resource, which stores the highest number it has accepted and rejects lower ones (M. Kleppmann,
-     * <i>How to do distributed locking</i>, 2016).
+     * Writes a fencing token, or its substitute, to the resource, which stores the highest number it has accepted and
+     * rejects lower ones (M. Kleppmann, <i>How to do distributed locking</i>, 2016).
      */
     private boolean useFenced(LongUnaryOperator numbers) {
         Optional<Versioned> last = StoreException.beforeWrite(() -> transactions.get(RESOURCE));

@@ -186,8 +186,8 @@ public final class LockWorkload implements SessionWorkload {
     }
 
     /**
-     * Checks fencing tokens. The unguarded variant relies on mutual exclusion, so it checks that too, and it skips the
-     * token check for imported histories that have no tokens.
+     * Checks fencing tokens. The unguarded variant relies on mutual exclusion, so for that variant mutual exclusion is
+     * checked too, and the token check is skipped if an imported history has no tokens.
      */
     @Override
     public List<Checker> checkers(CheckerOptions options) {

@@ -40,7 +40,7 @@ public final class QueueWorkload implements SessionWorkload {
     private static final int OPERATIONS_PER_QUEUE = 100;
 
     private static final int CRASHES_PER_QUEUE = 2;
-    /** Bounds the final drain of a queue that never becomes empty. */
+    /** The maximum number of dequeues in the final phase, in case a queue never becomes empty. */
     private static final int MAX_FINAL_DEQUEUES = 5_000;
 
     @Override

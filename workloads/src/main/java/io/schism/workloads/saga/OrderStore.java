@@ -22,7 +22,10 @@ import java.util.stream.LongStream;
  * same order, one succeeds and the other rereads the state.
  */
 final class OrderStore {
-    /** Bounds the retries. A client loses the race at most once per step and once per compensation. */
+    /**
+     * The maximum number of attempts to advance an order. A client loses to a concurrent client at most once per step
+     * and once per compensation.
+     */
     private static final int MAX_ATTEMPTS = 4 * State.STEPS;
 
     private final Transactions transactions;

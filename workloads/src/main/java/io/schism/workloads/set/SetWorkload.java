@@ -33,7 +33,7 @@ public final class SetWorkload implements SessionWorkload {
     private enum Source {
         STORE,
         CACHE,
-        /** A cache that ignores missed events. */
+        /** A client-side cache that is not reloaded when the watch events that it missed have been compacted. */
         NAIVE_CACHE
     }
 

@@ -27,12 +27,15 @@ final class AbandonedLeases {
     private static final String PREFIX = "left";
     private static final Get ALL = new Get(KeyRange.prefix(PREFIX));
 
-    /** A grant with a short TTL. Leases with a longer TTL are not waited for. */
+    /** A lease grant with a short TTL. The final phase does not wait for leases with a longer TTL to expire. */
     private static final Grant SHORT = new Grant(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** How long to poll: slightly longer than the {@link Replay} checker allows for a lease to expire. */
+    /**
+     * How long to poll for the marker keys to disappear: slightly longer than the {@link Replay} checker allows for a
+     * lease to expire.
+     */
     private static final Duration EXPIRY_TIMEOUT = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
 
     private AbandonedLeases() {}

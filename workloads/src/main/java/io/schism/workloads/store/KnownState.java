@@ -23,7 +23,7 @@ final class KnownState {
 
     /** The highest revision in any response. */
     long revision = 1;
-    /** The counter for the next value. Each value is written only once. */
+    /** The counter from which the next value to write is derived, so that each value is written only once. */
     long values;
     /** Per key: the latest known entry, which may be a deletion. */
     final @Nullable Entry[] latest;
@@ -110,7 +110,9 @@ final class KnownState {
             return new LeasePool(leases, next, lease);
         }
 
-        /** Adds the fresh lease to the pool, now that it has a key. */
+        /**
+         * Returns a copy with the newly granted lease ({@code fresh}) added to the pool, now that a key is attached.
+         */
         LeasePool joined() {
             long[] more = Arrays.copyOf(leases, leases.length + 1);
             more[leases.length] = fresh;
@@ -121,7 +123,7 @@ final class KnownState {
             return new LeasePool(leases, (next + 1) % leases.length, fresh);
         }
 
-        /** Removes the current lease, which no longer exists. */
+        /** Returns a copy without the lease at index {@code next}, which no longer exists in the store. */
         LeasePool lost() {
             long[] fewer = Arrays.copyOf(leases, leases.length - 1);
             System.arraycopy(leases, next + 1, fewer, next, fewer.length - next);

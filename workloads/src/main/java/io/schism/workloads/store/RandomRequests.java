@@ -53,7 +53,8 @@ final class RandomRequests {
         int key = key();
         if (draw < 10) {
             int extraKey = draw == 0 ? random.nextInt(sizes.keys()) : 0;
-            // Keys beyond the shared ones are read only by range requests. They make those responses large.
+            // Sometimes write outside the keys that all clients share. Only range requests read these extra keys, which
+            // make range responses large.
             return extraKey < KnownState.KEYS ? put(key) : new Put("k" + (100 + extraKey), "v" + known.values++);
         }
         if (draw < 13) {
@@ -103,7 +104,10 @@ final class RandomRequests {
                 List.of(new Get(KnownState.key(key))));
     }
 
-    /** Returns a watch on one key or a small range. Each node has two such watches. */
+    /**
+     * Returns the options for a watch on one key or a small range. Each node has two such watches, so each gets half of
+     * the node's idle watches.
+     */
     WatchOptions watched() {
         return new WatchOptions(
                 random.nextBoolean() ? KeyRange.one(KnownState.key(key())) : smallRange(key()),

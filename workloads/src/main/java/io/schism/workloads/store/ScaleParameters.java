@@ -6,15 +6,18 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * The scale parameters of one run. Systems often have internal limits at 10, 16, 100 or 128, so each run derives
- * different sizes from its seed. About half of the sizes are small, because small sizes are cheaper and find most bugs.
+ * The sizes that one run of the {@code store} workload uses. Systems often have internal limits at 10, 16, 100 or 128,
+ * so each run derives different sizes from its seed. About half of the sizes are small, because small sizes are cheaper
+ * and find most bugs.
  *
  * @param leases the number of leases that are kept alive throughout the run, across all nodes
  * @param leaseSeconds the TTL of a third of these leases, in seconds; the others are shorter or longer
  * @param keys the maximum number of keys that a full range read returns
  * @param steps the maximum number of operations in a transaction
- * @param watches the number of additional watches per node, if the store can watch single keys
- * @param burst the number of extra transactions sent at once every few seconds, limited by the spare threads
+ * @param watches the number of idle watches per node, on keys that are never written, if the store can watch single
+ *     keys
+ * @param burst the number of extra transactions sent at once every few seconds, limited by the threads that no client
+ *     is using
  */
 record ScaleParameters(int leases, int leaseSeconds, int keys, int steps, int watches, int burst) {
     static ScaleParameters of(long seed) {

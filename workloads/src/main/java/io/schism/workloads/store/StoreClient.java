@@ -20,14 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class StoreClient implements Client {
     /** The timeout for the first event of a watch operation. */
     private static final Duration FIRST_EVENT_TIMEOUT = Duration.ofMillis(300);
-    /** The time for which a watch collects events. Kept short, because the checker dates events by their operation. */
+    /**
+     * The time for which a watch operation collects events. Kept short, because the checker knows an event's delivery
+     * time only from the operation that contains it.
+     */
     private static final long COLLECT_WINDOW_NANOS = 20_000_000;
 
     private static final int MAX_EVENTS = 5_000;
 
     private final RevisionedStore store;
     private volatile @Nullable WatchStream stream;
-    /** The request that continues the open stream. */
+    /** The watch request that resumes exactly where the open stream stopped, and can therefore reuse that stream. */
     private @Nullable Changes next;
 
     StoreClient(RevisionedStore store) {

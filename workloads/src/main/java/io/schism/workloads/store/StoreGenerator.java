@@ -63,7 +63,9 @@ final class StoreGenerator implements Generator {
     /** The time between bursts of transactions. It exceeds the request timeout, so that bursts do not overlap. */
     private static final long BURST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The number of clients that a node needs before any of its threads become spares. */
+    /**
+     * The minimum number of clients per node. Only threads beyond this number are kept as spares for blocked clients.
+     */
     private static final int MIN_CLIENTS_PER_NODE = 8;
 
     private static final String LOCK = "lock";
@@ -176,7 +178,8 @@ final class StoreGenerator implements Generator {
                 sent + POLL_INTERVAL_NANOS <= time && known.lastReadRevision[client % nodes] < known.revision;
             case LEASE_CHURNER, FILTERED_WATCHER, FUTURE_WATCHER -> sent + POLL_INTERVAL_NANOS <= time;
             case LEASE_KEEPER -> sent + Math.min(POLL_INTERVAL_NANOS, MIN_TTL.toNanos() / 3 / pool()) <= time;
-            // Locks are not released after the time limit, so waiting for one then would look like an outage.
+            // Stop requesting locks shortly before the main phase ends. No client releases a lock afterwards, so
+            // waiting for one would look like an outage.
             case LOCKER ->
                 time + HANDOFF_NANOS < options.timeLimit().toNanos()
                         || state.held() != null
@@ -315,7 +318,10 @@ final class StoreGenerator implements Generator {
         return requests.read(key);
     }
 
-    /** Keeps a lease alive, lets it expire, or revokes it early, depending on its ID. Each lease has keys attached. */
+    /**
+     * Returns a client's next lease request. Depending on its ID, a lease is kept alive, left to expire, or revoked
+     * early. Each lease has keys attached.
+     */
     private static StoreRequest changeLease(KnownState after, int client, long time, RandomGenerator random) {
         ClientState state = after.clients[client];
         long age = time - state.granted();
@@ -380,7 +386,7 @@ final class StoreGenerator implements Generator {
         } else {
             onFailure(after, client, request, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
             if (role(client) == Role.FULL_WATCHER && Outcome.failedWith(StoreException.Kind.COMPACTED, event)) {
-                // Skip the compacted events, which another node has already delivered.
+                // Skip the compacted events, which the watch on another node has already delivered.
                 after.from[client % nodes] = after.delivered() + 1;
             }
         }
@@ -433,8 +439,8 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * Schedules reads of the keys that a request writes on all other nodes, whatever its outcome. Uses the same node if
-     * no other node has a client that reads.
+     * Schedules a read on every other node for each key that the request writes, whatever the request's outcome.
+     * Schedules it on the writing node too if no other node has a client that reads.
      */
     private void scheduleReads(KnownState after, int node, StoreRequest request) {
         int writtenKeys = writtenKeys(request);

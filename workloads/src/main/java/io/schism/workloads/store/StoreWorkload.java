@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Sends every kind of request that applications send, and checks the store as a whole. */
+/**
+ * Sends every kind of request that applications send, and checks all responses against the store's replayed event log
+ * instead of key by key.
+ */
 public final class StoreWorkload implements SessionWorkload {
     @Override
     public String name() {
@@ -63,7 +66,8 @@ public final class StoreWorkload implements SessionWorkload {
     }
 
     /**
-     * Returns a timeout longer than a targeted fault, so that responses which arrive only after healing are recorded.
+     * Returns a timeout longer than any fault of {@code --faults targeted}, so that responses that arrive only after
+     * the fault is healed are recorded.
      */
     @Override
     public Duration defaultCallTimeout() {

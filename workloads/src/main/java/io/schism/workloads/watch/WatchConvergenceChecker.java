@@ -31,7 +31,10 @@ final class WatchConvergenceChecker implements Checker {
                 && !value.containsKey(WatchWorkload.BEHIND);
     }
 
-    /** Returns whether the operation is a watch with the field {@link WatchWorkload#LAST}, which this checker needs. */
+    /**
+     * Returns whether the operation is a watch that records whether it had to catch up with the store
+     * ({@link WatchWorkload#LAST}). This checker needs that field.
+     */
     static boolean recorded(Operation operation) {
         return operation.f().equals(WatchWorkload.WATCH)
                 && operation.value() instanceof Map<?, ?> value

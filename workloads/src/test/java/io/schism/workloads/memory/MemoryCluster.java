@@ -67,7 +67,7 @@ public final class MemoryCluster implements SessionFactory {
         return cluster;
     }
 
-    /** Sets the hook that runs before each call, and the clock. */
+    /** Connects the cluster to the scheduler: sets the hook that yields before each client call, and the clock. */
     void attachScheduler(Runnable yieldHook, LongSupplier nanos) {
         beforeCall = yieldHook;
         clock = nanos;

@@ -215,7 +215,7 @@ final class MemoryRevisionedStore implements Keyspace {
 
                     @Override
                     public void close() {
-                        // No stream stays open between calls.
+                        // Nothing to close: each call to next() reads the store directly.
                     }
                 };
             }

@@ -36,7 +36,7 @@ final class MemoryStore implements Keyspace {
 
     private final List<Event> events = new ArrayList<>();
     private TreeMap<String, Entry> entries = new TreeMap<>();
-    /** The state after the first write of the current transaction. */
+    /** The entries after the current transaction's first write, which are all that {@link Bug#TORN} keeps. */
     private @Nullable TreeMap<String, Entry> afterFirst;
 
     private long revision = 1;

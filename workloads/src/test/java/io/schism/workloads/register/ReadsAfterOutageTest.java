@@ -29,7 +29,8 @@ class ReadsAfterOutageTest {
     }
 
     /**
-     * Returns the keys that one thread reads when each key is used once. {@code +} is a success, {@code -} a failure.
+     * Returns the keys that one thread reads if the wrapped generator reads each key once. {@code outcomes} has one
+     * character per read: {@code +} for a success, {@code -} for a failure.
      */
     private static List<Object> keys(String outcomes) {
         Generator generator = new ReadsAfterOutage(Generators.perKey(

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StoreGeneratorTest {
-    /** With eight threads on one node, the fifth contends for locks. */
+    /** The index of the thread that contends for locks, given eight threads on one node. */
     private static final int LOCKER = 4;
 
-    /** The sixth thread keeps leases alive. */
+    /** The index of the thread that keeps leases alive. */
     private static final int LEASE_KEEPER = 5;
 
-    /** If the store has no leases, the fifth thread only reads. */
+    /** The index of the thread that only reads, if the store has no leases. */
     private static final int READER = 4;
 
     private static final int READER_WRITER = 1;
