@@ -31,6 +31,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
@@ -38,6 +39,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps this node's Ratis server. Each request is submitted once, with a unique call ID. Thread-safe. */
@@ -198,7 +201,7 @@ final class LocalServer {
      * Classifies a failure. A request that was never proposed cannot take effect; a proposed one may still be committed
      * by any later leader.
      */
-    private static Kind kind(@Nullable Throwable cause, boolean proposed) {
+    static Kind kind(@Nullable Throwable cause, boolean proposed) {
         if (cause instanceof NotLeaderException
                 || cause instanceof LeaderNotReadyException
                 || cause instanceof LeaderSteppingDownException) {
@@ -210,7 +213,15 @@ final class LocalServer {
         if (cause instanceof ResourceUnavailableException && !proposed) {
             return Kind.TOO_MANY_REQUESTS;
         }
-        return proposed ? Kind.UNAVAILABLE : Kind.OTHER;
+        return proposed || leaderUnreachable(cause) ? Kind.UNAVAILABLE : Kind.OTHER;
+    }
+
+    /** Returns whether a follower could not get a read index from the leader, which is a normal effect of faults. */
+    private static boolean leaderUnreachable(@Nullable Throwable cause) {
+        return cause instanceof ReadIndexException
+                || (cause instanceof StatusRuntimeException rpc
+                        && (rpc.getStatus().getCode() == Status.Code.UNAVAILABLE
+                                || rpc.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED));
     }
 
     /** Returns the changes that this node has applied since log index {@code from}, inclusive. */
