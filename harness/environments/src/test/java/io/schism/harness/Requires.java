@@ -3,7 +3,6 @@ package io.schism.harness;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.harness.disk.NodeDisks;
-import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.target.Node;
@@ -21,16 +20,6 @@ public final class Requires {
     /** Requires etcd on the PATH. */
     public static void etcd() {
         program("etcd", "etcd-server");
-    }
-
-    /** Requires a container engine and the programs that the sidecar image is built from. */
-    public static void containers() {
-        Optional<String> unsupportedReason = DockerEngine.unsupportedReason();
-        assumeTrue(unsupportedReason.isEmpty(), () -> "needs a container engine: " + unsupportedReason.orElseThrow());
-        program("nft", "nftables");
-        for (String name : List.of("ip", "tc", "ss")) {
-            program(name, "iproute2");
-        }
     }
 
     /** Requires permission to create cgroups, with every controller that faults on local nodes use. */

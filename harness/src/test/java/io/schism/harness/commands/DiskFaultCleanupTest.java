@@ -7,6 +7,7 @@ import io.schism.harness.Requires;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.disk.FuseMounts;
 import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.environment.docker.RequiresDocker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -141,7 +142,7 @@ final class DiskFaultCleanupTest {
     /** Starts a run in a separate JVM and waits until every fault of the plan is active. */
     private Process startAndAwaitFaults(String environment, String system) throws IOException {
         if (environment.equals("docker")) {
-            Requires.containers();
+            RequiresDocker.containers();
         }
         Path plan = Files.writeString(runs.resolve("plan.jsonl"), PLAN + "\n");
         Path outputFile = runs.resolve("output.log");

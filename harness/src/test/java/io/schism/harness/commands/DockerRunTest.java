@@ -7,6 +7,7 @@ import io.schism.harness.Await;
 import io.schism.harness.Requires;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.environment.docker.RequiresDocker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class DockerRunTest {
 
     @BeforeEach
     void assumeDockerIsAvailable() {
-        Requires.containers();
+        RequiresDocker.containers();
         Requires.etcd();
     }
 

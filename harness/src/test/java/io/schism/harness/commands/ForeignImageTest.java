@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.github.dockerjava.api.DockerClient;
-import io.schism.harness.Requires;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.environment.docker.RequiresDocker;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.TestedSystem;
@@ -42,7 +42,7 @@ class ForeignImageTest {
 
     @BeforeEach
     void tagImage() {
-        Requires.containers();
+        RequiresDocker.containers();
         NeedsEtcd.version("3.5");
         client = DockerEngine.connect().client();
         images = new LocalImages(client, line -> {});

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.Verdict;
 import io.schism.harness.Requires;
 import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.environment.docker.RequiresDocker;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.run.RunOutcome;
 import io.schism.harness.system.catalog.Systems;
@@ -36,7 +37,7 @@ class ContainerClusterTest {
     @Test
     void killsAndRestartsContainersWithoutViolation() {
         Requires.etcd();
-        Requires.containers();
+        RequiresDocker.containers();
         LocalImages images = new LocalImages(DockerEngine.connect().client(), line -> {});
         String image = images.buildIfMissing(
                 Systems.named("etcd").images(List.of("etcd"), line -> {}).get(0));

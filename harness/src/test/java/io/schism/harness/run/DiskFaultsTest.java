@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.harness.Requires;
 import io.schism.harness.disk.FuseMounts;
+import io.schism.harness.environment.docker.RequiresDocker;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,7 +158,7 @@ final class DiskFaultsTest {
             Requires.etcd();
         }
         if (environment.equals("docker")) {
-            Requires.containers();
+            RequiresDocker.containers();
         }
     }
 

@@ -29,7 +29,7 @@ final class ContainerRuns {
             String run, int nodes, BiFunction<DockerEngine, DockerOptions, DockerEnvironment> factory) {
         return new SharedCluster<>(
                 () -> {
-                    Requires.containers();
+                    RequiresDocker.containers();
                     Requires.etcd();
                     return Systems.named("etcd").create();
                 },

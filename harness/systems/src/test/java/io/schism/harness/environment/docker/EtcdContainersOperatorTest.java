@@ -13,7 +13,7 @@ import java.util.Optional;
 class EtcdContainersOperatorTest extends OperatorContract {
     @Override
     protected TestedSystem system() {
-        Requires.containers();
+        RequiresDocker.containers();
         Requires.etcd();
         return Systems.named("etcd").create();
     }

@@ -2,7 +2,6 @@ package io.schism.harness.environment.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.system.OperatorContract;
@@ -15,7 +14,7 @@ import java.util.Optional;
 class RaftContainersOperatorTest extends OperatorContract {
     @Override
     protected TestedSystem system() {
-        Requires.containers();
+        RequiresDocker.containers();
         return Systems.named("ratis").create();
     }
 

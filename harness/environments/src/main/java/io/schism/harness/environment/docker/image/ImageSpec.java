@@ -21,12 +21,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Specifies an image assembled from local files, which {@link LocalImages#buildIfMissing} builds. Immutable.
+ * Specifies an image assembled from local files, which a container environment builds. Immutable.
  *
  * <p>A system under test declares what its nodes need with {@link #ofPrograms} for native binaries, or with
  * {@link #ofHarnessClassPath} for Java nodes on the harness's class path.
  */
 public final class ImageSpec {
+    /** The prefix of the repository name of every image that Schism builds. */
+    static final String REPOSITORY_PREFIX = "schism/";
+
     /** The path of the Java runtime in an image specified by {@link #ofHarnessClassPath}. */
     static final String RUNTIME = "/opt/runtime";
 
@@ -60,7 +63,7 @@ public final class ImageSpec {
     public static ImageSpec ofPrograms(String name, String version, List<Path> programs) {
         List<Path> all = List.copyOf(programs);
         return new ImageSpec(
-                LocalImages.REPOSITORY_PREFIX + name + ":" + version + "-" + digest(all, Map.of()),
+                REPOSITORY_PREFIX + name + ":" + version + "-" + digest(all, Map.of()),
                 all.get(0) + " " + version,
                 () -> {
                     RootFilesystem files = new RootFilesystem().directory("/data");
@@ -80,7 +83,7 @@ public final class ImageSpec {
         List<Path> digestInputs = new ArrayList<>(classPath);
         digestInputs.add(javaHome().resolve("release"));
         return new ImageSpec(
-                LocalImages.REPOSITORY_PREFIX + name + ":" + digest(digestInputs, Map.of()),
+                REPOSITORY_PREFIX + name + ":" + digest(digestInputs, Map.of()),
                 "Schism on " + System.getProperty("java.vm.name") + " " + System.getProperty("java.version"),
                 ImageSpec::withHarnessClassPath);
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * changes with its content. Thread-safe.
  */
 public final class LocalImages {
-    static final String REPOSITORY_PREFIX = "schism/";
+    static final String REPOSITORY_PREFIX = ImageSpec.REPOSITORY_PREFIX;
 
     private final DockerClient client;
     private final Consumer<String> progress;
