@@ -21,12 +21,7 @@
     <module>nemesis</module>
     <module>workloads</module>
     <module>results</module>
-    <module>harness/simulation</module>
-    <module>harness/environments</module>
-    <module>harness/jetcd</module>
-    <module>harness/systems</module>
     <module>harness</module>
-    <module>harness/junit</module>
   </modules>
 
   <properties>
@@ -95,37 +90,117 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>checkers</artifactId>
+        <artifactId>schism-checkers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>nemesis</artifactId>
+        <artifactId>schism-nemesis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>workloads</artifactId>
+        <artifactId>schism-workloads</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>results</artifactId>
+        <artifactId>schism-results</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>environments</artifactId>
+        <artifactId>schism-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>systems</artifactId>
+        <artifactId>schism-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>simulation</artifactId>
+        <artifactId>schism-linux</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-local</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-docker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-ssh</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-ratis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-maelstrom</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-simulation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-nightly</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-tune</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-learn</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-distribution</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

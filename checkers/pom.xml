@@ -7,7 +7,7 @@
     <artifactId>schism</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>checkers</artifactId>
+  <artifactId>schism-checkers</artifactId>
   <description>Consistency checkers for recorded histories. Usable without the rest of Schism.</description>
 
   <dependencies>

@@ -7,7 +7,7 @@
     <artifactId>schism</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>nemesis</artifactId>
+  <artifactId>schism-nemesis</artifactId>
   <description>Schedules, injects, verifies and heals faults.</description>
 
   <dependencies>

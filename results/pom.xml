@@ -7,17 +7,17 @@
     <artifactId>schism</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>results</artifactId>
+  <artifactId>schism-results</artifactId>
   <description>Run storage, reports and diagrams.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>checkers</artifactId>
+      <artifactId>schism-checkers</artifactId>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>nemesis</artifactId>
+      <artifactId>schism-nemesis</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

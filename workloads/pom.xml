@@ -7,13 +7,13 @@
     <artifactId>schism</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>workloads</artifactId>
+  <artifactId>schism-workloads</artifactId>
   <description>Workloads, with their generators and client interfaces.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>checkers</artifactId>
+      <artifactId>schism-checkers</artifactId>
     </dependency>
   </dependencies>
 

@@ -28,7 +28,7 @@ for size in 10k 100k 100k-info1-fail5 100k-g2 100k-stale 100k-s40 100k-s100 100k
   for mode in append rw; do
     # shellcheck disable=SC2086
     "${JAVA_HOME:+$JAVA_HOME/bin/}java" ${BENCH_JAVA_OPTS:--Xmx2g} \
-      -cp "$home/checkers/target/test-classes:$home/checkers/target/classes:$home/harness/target/lib/*" \
+      -cp "$home/checkers/target/test-classes:$home/checkers/target/classes:$home/harness/distribution/target/lib/*" \
       io.schism.checkers.txn.TransactionBenchmark "$histories/$mode-$size.jsonl" "$repeat"
   done
 done

@@ -4,34 +4,28 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.schism</groupId>
-    <artifactId>schism</artifactId>
+    <artifactId>schism-harness</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>junit</artifactId>
+  <artifactId>schism-junit</artifactId>
   <description>JUnit extension that runs consistency tests against your own system.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>harness</artifactId>
-      <version>${project.version}</version>
-      <exclusions>
-        <!-- Only the built-in systems need these, and they could conflict with the user's own versions. -->
-        <exclusion>
-          <groupId>org.apache.ratis</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.etcd</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <!-- The user's project chooses the SLF4J binding. -->
-        <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-simple</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>schism-checkers</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-nemesis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
     </dependency>
     <dependency>
       <!-- Provided by the user's project. -->

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>junit</artifactId>
+      <artifactId>schism-junit</artifactId>
       <version>0.1.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>

@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>junit</artifactId>
+      <artifactId>schism-junit</artifactId>
       <version>0.1.0-SNAPSHOT</version>
       <scope>provided</scope>
     </dependency>

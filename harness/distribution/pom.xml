@@ -1,0 +1,80 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.schism</groupId>
+    <artifactId>schism-harness</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>schism-distribution</artifactId>
+  <description>The command line with all built-in plug-ins.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-local</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-docker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-ssh</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-ratis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-maelstrom</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-nightly</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-tune</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-learn</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-cli</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <!-- ./schism runs from target/lib. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>libraries-of-the-launcher</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <overWriteSnapshots>true</overWriteSnapshots>
+              <overWriteReleases>false</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

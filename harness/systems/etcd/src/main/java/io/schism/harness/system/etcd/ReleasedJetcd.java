@@ -1,0 +1,116 @@
+package io.schism.harness.system.etcd;
+
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.workloads.client.SessionFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * Loads the released jetcd 0.8.2 client, which retries writes that may already have been applied. An isolated class
+ * loader keeps its gRPC, Netty and protobuf versions apart from the harness's. Only the interfaces in
+ * {@code io.schism.workloads.client} and their request and response types are shared.
+ */
+final class ReleasedJetcd {
+    private static final String ENTRY = "io.schism.jetcd.JetcdStores";
+    private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.replay.");
+
+    /**
+     * Silences Netty's stack traces for connections that close while opening. The strong reference keeps the logger,
+     * and its level, from being garbage collected.
+     */
+    private static final Logger NETTY = Logger.getLogger("io.netty");
+
+    private ReleasedJetcd() {}
+
+    /**
+     * Returns a factory for clients that are configured with all members as endpoints.
+     *
+     * @param timeout timeout of each call
+     * @param retries whether to keep jetcd's default retries
+     * @throws EnvironmentException if the jetcd module has not been built
+     */
+    static SessionFactory stores(List<InetSocketAddress> members, Duration timeout, boolean retries) {
+        List<String> endpoints = members.stream()
+                .map(member -> "http://" + member.getHostString() + ":" + member.getPort())
+                .toList();
+        try {
+            return loader().loadClass(ENTRY)
+                    .asSubclass(SessionFactory.class)
+                    .getConstructor(List.class, Duration.class, boolean.class)
+                    .newInstance(endpoints, timeout, retries);
+        } catch (ReflectiveOperationException e) {
+            throw new EnvironmentException("jetcd 0.8.2 cannot be loaded (" + e + "); run mvn -Dquick package", e);
+        }
+    }
+
+    /** Returns a class loader that sees only jetcd, the platform classes and the shared interfaces. */
+    static ClassLoader loader() {
+        // Keep Vert.x from creating a directory in /tmp, which a killed run would leave behind.
+        System.setProperty("vertx.disableFileCPResolving", "true");
+        System.setProperty("vertx.disableFileCaching", "true");
+        NETTY.setLevel(Level.SEVERE);
+        return new URLClassLoader("jetcd-0.8.2", jars().toArray(new URL[0]), new SharedApiClassLoader());
+    }
+
+    private static List<URL> jars() {
+        Path buildDirectory = buildDirectory();
+        List<URL> jars = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(buildDirectory.resolve("lib"), "*.jar")) {
+            jars.add(buildDirectory.resolve("classes").toUri().toURL());
+            for (Path file : files) {
+                jars.add(file.toUri().toURL());
+            }
+        } catch (IOException e) {
+            throw new EnvironmentException(
+                    "jetcd 0.8.2 is not in " + buildDirectory + "; run mvn -Dquick package in the project directory",
+                    e);
+        }
+        return jars;
+    }
+
+    /**
+     * Locates {@code systems/jetcd/target} by searching upwards from this class's own location under {@code harness}.
+     */
+    private static Path buildDirectory() {
+        try {
+            Path codeLocation = Path.of(ReleasedJetcd.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            Path directory = codeLocation;
+            while (directory.getParent() != null && !Files.isDirectory(directory.resolve("jetcd/target"))) {
+                directory = directory.getParent();
+            }
+            return directory.resolve("jetcd/target");
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("the location of the harness classes is not a valid URI", e);
+        }
+    }
+
+    /** Parent class loader that exposes only the platform classes and the shared interfaces. */
+    private static final class SharedApiClassLoader extends ClassLoader {
+        SharedApiClassLoader() {
+            super("ports", ClassLoader.getPlatformClassLoader());
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (SHARED.stream().anyMatch(name::startsWith)) {
+                return Class.forName(name, false, ReleasedJetcd.class.getClassLoader());
+            }
+            throw new ClassNotFoundException(name);
+        }
+    }
+}
