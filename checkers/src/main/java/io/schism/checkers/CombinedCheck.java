@@ -1,0 +1,296 @@
+package io.schism.checkers;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds one history to all checkers of a {@link CombinedChecker}. Incremental checkers consume each operation at once.
+ * The history is kept in memory only if another checker needs all of it. Not thread-safe.
+ *
+ * <p>A harness failure or a partially injected fault is recorded some time after it began, so the checkers may already
+ * have consumed operations from after this <em>cutoff</em>. A violation then counts only if it is found again in the
+ * operations before the cutoff, which are read from the archive. This is the only case in which {@link #finish} can
+ * retract a violation that {@link #violated} has reported.
+ */
+public final class CombinedCheck implements IncrementalCheck {
+    static final long NO_CUTOFF = Long.MAX_VALUE;
+
+    private final CombinedChecker combined;
+    private final Budget budget;
+    private final HistoryArchive archive;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<Checker> buffering;
+    private final List<Operation> buffer = new ArrayList<>();
+    private @Nullable History history;
+    private long cutoff = NO_CUTOFF;
+    private long consumed;
+    private long endIndex;
+    private long latestTime = Long.MIN_VALUE;
+
+    CombinedCheck(CombinedChecker combined, Budget budget, HistoryArchive archive) {
+        this.combined = combined;
+        this.budget = budget;
+        this.archive = archive;
+        this.buffering = combined.checkers().stream()
+                .filter(checker -> !(checker instanceof IncrementalChecker))
+                .toList();
+        for (Checker checker : combined.checkers()) {
+            if (checker instanceof IncrementalChecker incremental) {
+                parts.add(new Part(incremental));
+            }
+        }
+    }
+
+    /** Returns the names of the checkers that are not incremental, for which the history is kept in memory. */
+    public List<String> buffering() {
+        return buffering.stream().map(Checker::name).toList();
+    }
+
+    @Override
+    public void accept(Operation operation) {
+        cutoff = Math.min(cutoff, cutoffOf(operation));
+        if (operation.time() >= cutoff) {
+            return;
+        }
+        consumed++;
+        endIndex = operation.index() + 1;
+        latestTime = Math.max(latestTime, operation.time());
+        if (!buffering.isEmpty()) {
+            buffer.add(operation);
+        }
+        for (Part part : parts) {
+            part.accept(operation);
+        }
+    }
+
+    @Override
+    public boolean violated() {
+        return !violatedCheckers().isEmpty();
+    }
+
+    /** Returns the names of the checkers that have found a violation so far. As expensive as {@link #violated}. */
+    public List<String> violatedCheckers() {
+        List<String> names = new ArrayList<>();
+        for (Part part : parts) {
+            part.poll();
+            if (part.violatedAt < cutoff) {
+                names.add(part.checker.name());
+            }
+        }
+        return names;
+    }
+
+    /** Returns the names of the checkers that have crashed, so that the verdict can no longer be valid. */
+    public List<String> failedCheckers() {
+        return parts.stream()
+                .filter(part -> part.failure != null)
+                .map(part -> part.checker.name())
+                .toList();
+    }
+
+    @Override
+    public CheckResult finish() {
+        return finish(List.of(), List.of(), budget);
+    }
+
+    /**
+     * Ends the history, and adds what was not known when the check started. Call this or {@link #finish()} once.
+     *
+     * @param lateCheckers further checkers, for which the history is read again unless it is in memory
+     * @param lateFindings further {@linkplain CombinedChecker#findings findings}
+     * @param finalBudget the limits of each checker that starts only now
+     */
+    public CheckResult finish(List<Checker> lateCheckers, List<CheckResult> lateFindings, Budget finalBudget) {
+        List<CheckResult> results = new ArrayList<>();
+        int next = 0;
+        for (Checker checker : combined.checkers()) {
+            results.add(
+                    checker instanceof IncrementalChecker
+                            ? parts.get(next++).finish()
+                            : checkFromStart(checker, finalBudget));
+        }
+        lateCheckers.forEach(checker -> results.add(checkFromStart(checker, finalBudget)));
+        List<CheckResult> findings = new ArrayList<>(combined.findings());
+        findings.addAll(lateFindings);
+        return combine(combined.name(), results, findings, cutoff);
+    }
+
+    /** Checks the operations before the cutoff, from memory if they are there and otherwise from the archive. */
+    private CheckResult checkFromStart(Checker checker, Budget limits) {
+        return safely(checker, () -> {
+            if (history == null && !buffering.isEmpty()) {
+                history = before(buffer, cutoff);
+                buffer.clear();
+            }
+            if (history != null) {
+                return checker.check(history, limits);
+            }
+            if (checker instanceof IncrementalChecker incremental) {
+                IncrementalCheck check = incremental.start(limits, archive);
+                return reread(check::accept) ? check.finish() : incomplete(checker);
+            }
+            List<Operation> operations = new ArrayList<>();
+            if (!reread(operations::add)) {
+                return incomplete(checker);
+            }
+            history = History.of(operations);
+            return checker.check(history, limits);
+        });
+    }
+
+    /** Reads the operations before the cutoff, and returns whether the archive still had all of them. */
+    private boolean reread(Consumer<Operation> consumer) {
+        AtomicLong count = new AtomicLong();
+        archive.read(0, endIndex, operation -> {
+            count.incrementAndGet();
+            if (operation.time() < cutoff) {
+                consumer.accept(operation);
+            }
+        });
+        return count.get() >= consumed;
+    }
+
+    private static CheckResult incomplete(Checker checker) {
+        return CheckResult.unknown(
+                checker.name(), "the history had to be read again, but part of it has been deleted from disk");
+    }
+
+    /** Returns the time from which the operation forbids checking, or {@link #NO_CUTOFF} if it does not. */
+    static long cutoffOf(Operation operation) {
+        if (operation.ofClient() || !(operation.value() instanceof Map<?, ?> value)) {
+            return NO_CUTOFF;
+        }
+        Object phase = value.get("phase");
+        if (!CombinedChecker.HALF_DONE.equals(phase) && !CombinedChecker.HARNESS_FAILED.equals(phase)) {
+            return NO_CUTOFF;
+        }
+        return value.get("since") instanceof Number since ? since.longValue() : operation.time();
+    }
+
+    static History before(List<Operation> operations, long cutoff) {
+        return History.of(operations.stream()
+                .filter(operation -> operation.time() < cutoff)
+                .toList());
+    }
+
+    static CheckResult combine(String name, List<CheckResult> results, List<CheckResult> findings, long cutoff) {
+        Set<String> checked = results.stream().map(CheckResult::checker).collect(Collectors.toSet());
+        List<CheckResult> external = findings.stream()
+                .filter(finding -> !checked.contains(finding.checker()))
+                .toList();
+        // Problems with the run itself come first, because they often explain why a checker is inconclusive.
+        List<CheckResult> all = new ArrayList<>();
+        external.stream()
+                .filter(finding -> finding.verdict() == Verdict.UNKNOWN)
+                .forEach(all::add);
+        all.addAll(results);
+        external.stream()
+                .filter(finding -> finding.verdict() != Verdict.UNKNOWN)
+                .forEach(all::add);
+        if (cutoff != NO_CUTOFF) {
+            // Truncating the history is not enough, because some checkers use data outside the history.
+            all.replaceAll(part -> part.verdict() == Verdict.INVALID
+                            && part.firstViolationTime().orElse(cutoff) >= cutoff
+                    ? inconclusive(part)
+                    : part);
+        }
+        return CheckResult.compose(name, all);
+    }
+
+    private static CheckResult inconclusive(CheckResult violation) {
+        return CheckResult.unknown(
+                violation.checker(),
+                "inconclusive, because a harness failure or a partially injected fault may have caused this violation: "
+                        + violation.reason());
+    }
+
+    static CheckResult safely(Checker checker, Supplier<CheckResult> check) {
+        try {
+            return check.get();
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            return crashed(checker, e);
+        }
+    }
+
+    private static CheckResult crashed(Checker checker, Throwable cause) {
+        String reason;
+        if (cause instanceof OutOfMemoryError) {
+            reason = "the heap is full; increase it with SCHISM_JAVA_OPTS=-Xmx8g, or check a smaller history";
+        } else if (cause instanceof BudgetMeter.BudgetExceededException) {
+            reason = String.valueOf(cause.getMessage());
+        } else {
+            reason = "the checker failed: " + cause;
+        }
+        return CheckResult.unknown(checker.name(), reason);
+    }
+
+    /** The check of one incremental checker. After a crash, it releases the check and ignores further operations. */
+    private final class Part {
+        private final IncrementalChecker checker;
+        private @Nullable IncrementalCheck check;
+        private @Nullable CheckResult failure;
+        /** The time of the last operation that had been consumed when a violation was first reported. */
+        private long violatedAt = Long.MAX_VALUE;
+
+        Part(IncrementalChecker checker) {
+            this.checker = checker;
+            try {
+                check = checker.start(budget, archive);
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+                fail(e);
+            }
+        }
+
+        void accept(Operation operation) {
+            try {
+                if (check != null) {
+                    check.accept(operation);
+                }
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+                fail(e);
+            }
+        }
+
+        void poll() {
+            try {
+                if (check != null && violatedAt == Long.MAX_VALUE && check.violated()) {
+                    violatedAt = latestTime;
+                }
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+                fail(e);
+            }
+        }
+
+        private void fail(Throwable cause) {
+            check = null;
+            failure = crashed(checker, cause);
+        }
+
+        CheckResult finish() {
+            IncrementalCheck running = check;
+            check = null;
+            if (running == null) {
+                return failure != null ? failure : CheckResult.unknown(checker.name(), "the check has already ended");
+            }
+            CheckResult result = safely(checker, running::finish);
+            if (result.verdict() != Verdict.INVALID || latestTime < cutoff) {
+                return result;
+            }
+            CheckResult again = checkFromStart(checker, budget);
+            if (again.verdict() != Verdict.UNKNOWN) {
+                return again;
+            }
+            return violatedAt < cutoff ? result : inconclusive(result);
+        }
+    }
+}

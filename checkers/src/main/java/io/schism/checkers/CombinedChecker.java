@@ -1,0 +1,61 @@
+package io.schism.checkers;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import java.util.List;
+
+/**
+ * Combines several checkers; the worst verdict wins. A checker that throws yields unknown and does not affect the
+ * others. If the harness failed, or a destructive fault was only partially injected, only the operations before that
+ * event are checked. Immutable.
+ *
+ * @param name the name of the combined result
+ * @param checkers the checkers to run on the history, which need not be incremental
+ * @param findings results that do not come from checking the history, such as an unverified fault; a checker's result
+ *     replaces a finding with the same name
+ * @see CombinedCheck
+ */
+public record CombinedChecker(String name, List<Checker> checkers, List<CheckResult> findings)
+        implements IncrementalChecker {
+    /**
+     * The {@code phase} of the nemesis operation that marks a partially injected fault. The operation's {@code since}
+     * field is the start of the injection.
+     */
+    public static final String HALF_DONE = "half-done";
+
+    /**
+     * The {@code phase} of the nemesis operation that marks a harness failure. The operation's {@code since} field is
+     * the time of the failure.
+     */
+    public static final String HARNESS_FAILED = "harness-failed";
+
+    public CombinedChecker {
+        checkers = List.copyOf(checkers);
+        findings = List.copyOf(findings);
+    }
+
+    @Override
+    public CombinedCheck start(Budget budget, HistoryArchive archive) {
+        return new CombinedCheck(this, budget, archive);
+    }
+
+    @Override
+    public CheckResult check(History fullHistory, Budget budget) {
+        long cutoff = fullHistory.operations().stream()
+                .mapToLong(CombinedCheck::cutoffOf)
+                .min()
+                .orElse(CombinedCheck.NO_CUTOFF);
+        History history = cutoff == CombinedCheck.NO_CUTOFF
+                ? fullHistory
+                : CombinedCheck.before(fullHistory.operations(), cutoff);
+        List<CheckResult> results = checkers.stream()
+                .map(checker -> checkSafely(checker, history, budget))
+                .toList();
+        return CombinedCheck.combine(name, results, findings, cutoff);
+    }
+
+    /** Runs a checker and converts a crash to an unknown result that names the cause. */
+    public static CheckResult checkSafely(Checker checker, History history, Budget budget) {
+        return CombinedCheck.safely(checker, () -> checker.check(history, budget));
+    }
+}
