@@ -5,7 +5,7 @@
 
   <groupId>io.schism</groupId>
   <artifactId>schism</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>schism</name>
   <description>Split your cluster, then check its history: a black-box fault-injection harness for consistency.</description>

@@ -20,7 +20,7 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-junit</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.1.0</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-junit</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
