@@ -2,29 +2,28 @@ package io.schism.checkers.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.schism.checkers.ExternalCorpus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that every history in the corpus collected from other tools can be read, and that its EDN and JSON versions
  * are equal.
  */
+@Tag(ExternalCorpus.TAG)
 class CorpusReadingTest {
-    private static final Path CORPUS = Path.of("..", "..", "shared", "corpus");
-
     /** A malformed upstream file: in this Elle test, process 0 invokes twice without completing. */
     private static final String NOT_PAIRABLE = "rw-register-checker-test-initial-state.jsonl";
 
     private static List<Path> files(String suffix) throws IOException {
-        assumeThat(CORPUS).as("corpus directory next to the repository").isDirectory();
-        try (Stream<Path> files = Files.walk(CORPUS)) {
+        try (Stream<Path> files = Files.walk(ExternalCorpus.directory())) {
             return files.filter(file -> file.toString().endsWith(suffix))
                     .sorted()
                     .toList();

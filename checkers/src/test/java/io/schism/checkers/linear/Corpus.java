@@ -1,10 +1,9 @@
 package io.schism.checkers.linear;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.schism.checkers.ExternalCorpus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,27 +12,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Histories with known verdicts from Porcupine and Knossos, read from a directory outside the repository. */
+/** Histories with known verdicts from Porcupine and Knossos, read from the {@link ExternalCorpus}. */
 final class Corpus {
-    static final Path DIRECTORY = Path.of("..", "..", "shared", "corpus");
-
     private Corpus() {}
 
     /** An entry of the corpus index. */
     record Row(Path file, String model, @Nullable Object initial, String expected, boolean nullReadIsAny) {}
 
-    /** Returns all linearizability entries. Skips the calling test if the corpus is absent. */
+    /** Returns all linearizability entries. */
     static List<Row> rows() throws IOException {
-        assumeThat(DIRECTORY.resolve("index.json")).as("the external corpus").exists();
+        Path directory = ExternalCorpus.directory();
         List<Row> rows = new ArrayList<>();
         try (JsonParser parser =
-                new JsonFactory().createParser(DIRECTORY.resolve("index.json").toFile())) {
+                new JsonFactory().createParser(directory.resolve("index.json").toFile())) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.START_OBJECT) {
                 Map<?, ?> row = (Map<?, ?>) value(parser);
                 if (row.get("expected") instanceof String expected) {
                     rows.add(new Row(
-                            DIRECTORY.resolve((String) row.get("file")),
+                            directory.resolve((String) row.get("file")),
                             (String) row.get("model"),
                             row.get("initial"),
                             expected,

@@ -3,6 +3,8 @@ package io.schism.checkers.linear;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.ExternalCorpus;
+import io.schism.checkers.bench.GeneratedHistories;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.model.Models;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Prints the linearizability benchmark table; run it with {@code bench/table.sh}. Each history is read once and checked
  * repeatedly, first for warm-up and then for measurement.
  *
- * <p>Arguments: the directory of the histories, followed by optional filters on the row names.
+ * <p>Arguments: the directory for the {@link GeneratedHistories}, followed by optional filters on the row names.
+ * Porcupine's etcd logs are measured only if the {@link ExternalCorpus} is specified.
  */
 public final class LinearizabilityBenchmark {
     private static final long WARMUP_NANOS = 2_500_000_000L;
@@ -42,33 +45,33 @@ public final class LinearizabilityBenchmark {
         List<String[]> files = List.of(
                 new String[] {"cas-10k-p10", "15 ms"},
                 new String[] {"cas-10k-p10-stale", "30 ms"},
-                new String[] {"cas-10k-p20", "1 s, under 1 GB"},
-                new String[] {"cas-10k-p20-stale", "1 s, under 1 GB"},
+                new String[] {"cas-10k-p20-busy", "1 s, under 1 GB"},
+                new String[] {"cas-10k-p20-busy-stale", "1 s, under 1 GB"},
                 new String[] {"cas-100k-p10", "0.2 s"},
                 new String[] {"cas-100k-p10-stale", "0.4 s"},
-                new String[] {"rw-10k-p10", "–"},
-                new String[] {"rw-10k-p10-stale", "–"},
+                new String[] {"register-10k-p10", "–"},
+                new String[] {"register-10k-p10-stale", "–"},
                 new String[] {"uniq-100k-p10", "0.05 s"},
                 new String[] {"uniq-100k-p10-stale", "0.05 s"},
                 new String[] {"uniq-1m-p10", "1 s"},
                 new String[] {"uniq-1m-p10-stale", "1 s"},
-                new String[] {"infouniq1-10k-p10", "–"},
-                new String[] {"infouniq1-10k-p10-stale", "0.1 s"},
-                new String[] {"info01-10k-p10-stale", "–"},
-                new String[] {"info2-1k-p10-stale", "10 ms"},
-                new String[] {"info5-200-p5-stale", "5 ms"},
-                new String[] {"kv-100k-k100-p20", "–"},
-                new String[] {"kv-100k-k100-p20-stale", "–"},
-                new String[] {"kv-1m-k1000-p20", "0.5 s"},
-                new String[] {"kv-1m-k1000-p20-stale", "–"});
+                new String[] {"uniq-10k-p10-info1", "–"},
+                new String[] {"uniq-10k-p10-info1-stale", "0.1 s"},
+                new String[] {"cas-10k-p10-info0.1-stale", "–"},
+                new String[] {"cas-1k-p10-info2-stale", "10 ms"},
+                new String[] {"cas-200-p5-info5-stale", "5 ms"},
+                new String[] {"cas-100k-k100-p20", "–"},
+                new String[] {"cas-100k-k100-p20-stale", "–"},
+                new String[] {"cas-1m-k1000-p20", "0.5 s"},
+                new String[] {"cas-1m-k1000-p20-stale", "–"});
         Linearizable cas = Linearizable.of(Models.named("cas-register"));
         int threads = Budget.ofDefaults().threads();
-        if (wanted(wanted, "etcd")) {
+        if (ExternalCorpus.specified() && wanted(wanted, "etcd")) {
             measure(new Row("Porcupine's etcd logs in the corpus, one thread", "48 ms for 102", cas, etcdLogs(), 1));
         }
         for (String[] file : files) {
             if (wanted(wanted, file[0])) {
-                History history = HistoryReader.read(directory.resolve(file[0] + ".jsonl"));
+                History history = HistoryReader.read(GeneratedHistories.file(directory, file[0]));
                 measure(new Row(file[0], file[1], cas, List.of(history), threads));
             }
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.ExternalCorpus;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
@@ -13,10 +14,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Verifies that the checker reproduces the known verdict of every history from Porcupine and Knossos. */
+@Tag(ExternalCorpus.TAG)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LinearizableCorpusTest {
     @Test

@@ -1,11 +1,11 @@
 package io.schism.checkers.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.ExternalCorpus;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
@@ -23,16 +23,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares the transaction checkers with Elle's recorded results, for every transactional history and set of checker
- * options in the test corpus ({@code shared/corpus}).
+ * options in the {@link ExternalCorpus}.
  */
+@Tag(ExternalCorpus.TAG)
 class ElleCorpusTest {
-    private static final Path CORPUS = Path.of("..", "..", "shared", "corpus");
-
     /**
      * The expected results for the corpus files on which Schism deliberately differs from Elle, each with the reason.
      */
@@ -56,12 +56,9 @@ class ElleCorpusTest {
     record Row(String file, String model, Map<?, ?> check) {}
 
     static Stream<Named<Row>> rows() throws IOException {
-        if (!Files.isDirectory(CORPUS)) {
-            // Return a placeholder row that the test skips with a reason. JUnit would not report an abort here.
-            return Stream.of(Named.of("all", new Row("", "", Map.of())));
-        }
         List<Named<Row>> rows = new ArrayList<>();
-        Object index = OperationJson.readValue(Files.readString(CORPUS.resolve("index.json")));
+        Object index = OperationJson.readValue(
+                Files.readString(ExternalCorpus.directory().resolve("index.json")));
         for (Object entry : (List<?>) Objects.requireNonNull(index)) {
             Map<?, ?> row = (Map<?, ?>) entry;
             String model = String.valueOf(row.get("model"));
@@ -78,8 +75,7 @@ class ElleCorpusTest {
     @ParameterizedTest
     @MethodSource("rows")
     void agreesWithElle(Row row) throws IOException {
-        assumeThat(CORPUS).as("the corpus lies beside the repository").isDirectory();
-        History history = read(CORPUS.resolve(row.file()));
+        History history = read(ExternalCorpus.directory().resolve(row.file()));
         if (row.check().containsKey("cases")) {
             cases(row, history);
             return;

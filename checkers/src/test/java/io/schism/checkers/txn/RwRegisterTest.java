@@ -1,7 +1,6 @@
 package io.schism.checkers.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -195,8 +194,8 @@ class RwRegisterTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void acceptsHistoryThatElleRejectsUnderLinearizableKeys(boolean alsoOthers) throws IOException {
-        Path file = Path.of("..", "..", "shared", "bench", "elle-linearizable-keys.jsonl");
-        assumeThat(file).as("the shared histories lie beside the repository").exists();
+        Path file =
+                Path.of("src/test/resources/io/schism/checkers/txn/strict-serializable-with-linearizable-keys.jsonl");
         IsolationOptions options = IsolationOptions.builder()
                 .linearizableKeys(true)
                 .sequentialKeys(alsoOthers)
