@@ -29,7 +29,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
-    <schism.excludedGroups>soak</schism.excludedGroups>
+    <!-- The tags of the tests that run only on request. The profiles of the same names set them to "nothing". -->
+    <schism.excluded.soak>soak</schism.excluded.soak>
+    <schism.excluded.corpus>corpus</schism.excluded.corpus>
+    <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
     <schism.test.jvm>-Xmx2g</schism.test.jvm>
 
     <!-- Runtime dependencies. -->
@@ -60,6 +63,7 @@
     <commons-statistics.version>1.3</commons-statistics.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
+    <surefire.version>3.5.4</surefire.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.90.0</palantir.version>
@@ -389,11 +393,25 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow ${schism.test.jvm}</argLine>
-            <excludedGroups>${schism.excludedGroups}</excludedGroups>
+            <!-- These JVMs live for seconds, too briefly for the optimizing compiler to pay off. -->
+            <argLine>${schism.test.access} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${schism.test.jvm}</argLine>
+            <excludedGroups>${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
+          <configuration>
+            <trimStackTrace>false</trimStackTrace>
+            <argLine>${schism.test.access} ${schism.test.jvm}</argLine>
+            <excludedGroups>${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <!-- Integration tests mostly wait, so two forked JVMs fit on two cores. -->
+            <forkCount>2</forkCount>
             <environmentVariables>
               <!-- Same as ./schism: Testcontainers' reaper is not needed and cannot always be pulled. -->
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
@@ -509,8 +527,59 @@
     <profile>
       <id>soak</id>
       <properties>
-        <schism.excludedGroups/>
+        <schism.excluded.soak>nothing</schism.excluded.soak>
       </properties>
+    </profile>
+    <!-- Compares the checkers with the verdicts that Knossos, Porcupine and Elle recorded: -Dschism.corpus=DIRECTORY. -->
+    <profile>
+      <id>corpus</id>
+      <activation>
+        <property>
+          <name>schism.corpus</name>
+        </property>
+      </activation>
+      <properties>
+        <schism.excluded.corpus>nothing</schism.excluded.corpus>
+      </properties>
+    </profile>
+    <!-- Also runs the integration tests, which are the classes named *IT. -->
+    <profile>
+      <id>it</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>skip-unit-tests</id>
+      <activation>
+        <property>
+          <name>skipUnitTests</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

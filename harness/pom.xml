@@ -32,6 +32,15 @@
     <module>tools/learn</module>
     <module>cli</module>
     <module>distribution</module>
-    <module>it</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <!-- This module depends on every plug-in, so the default build leaves it out. -->
+      <id>it</id>
+      <modules>
+        <module>it</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

@@ -105,15 +105,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Cluster tests mostly wait, so two forked JVMs fit on two cores. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-          <reuseForks>true</reuseForks>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>schism-it</artifactId>
-  <description>Tests that span several modules.</description>
+  <description>Integration tests that span several modules. Built only with -Pit.</description>
 
   <dependencies>
     <dependency>
@@ -27,22 +27,26 @@
       <artifactId>json-schema-validator</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- Cluster tests mostly wait, so two forked JVMs fit on two cores. -->
+      <!-- Failsafe runs every test of this module, because the default build does not include it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
-          <reuseForks>true</reuseForks>
+          <skipTests>true</skipTests>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>**/*IT.java</include>
+            <include>**/*Test.java</include>
+          </includes>
         </configuration>
       </plugin>
     </plugins>
@@ -116,7 +120,7 @@
         </dependency>
         <dependency>
           <groupId>io.schism</groupId>
-          <artifactId>schism-simulation</artifactId>
+          <artifactId>schism-distribution</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

@@ -81,15 +81,6 @@
 
   <build>
     <plugins>
-      <!-- Cluster tests mostly wait, so two forked JVMs fit on two cores. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-          <reuseForks>true</reuseForks>
-        </configuration>
-      </plugin>
       <!-- Publishes the test helpers for the tests of dependent modules. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

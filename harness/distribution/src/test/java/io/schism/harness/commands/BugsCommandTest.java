@@ -1,0 +1,90 @@
+package io.schism.harness.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.commands.console.ExitCode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BugsCommandTest {
+    @Test
+    void listsOneBugPerLine() {
+        CommandRun run = CommandRun.of("bugs", "--list");
+
+        assertThat(run.exit()).isZero();
+        List<String> lines = run.out().lines().toList();
+        assertThat(lines).hasSize(1 + KnownBugs.all().size());
+        for (int row = 0; row < KnownBugs.all().size(); row++) {
+            KnownBug bug = KnownBugs.all().get(row);
+            assertThat(lines.get(row + 1))
+                    .startsWith(bug.name() + " ")
+                    .contains(
+                            bug.software(),
+                            bug.workload(),
+                            bug.fault(),
+                            bug.expected().label(),
+                            bug.measured().describe(),
+                            bug.measured().bounds());
+        }
+    }
+
+    @Test
+    void showsDetailsOfNamedBug() {
+        CommandRun run = CommandRun.of("bugs", "jetcd-wr", "--list");
+
+        KnownBug bug = KnownBugs.named("jetcd-wr");
+        assertThat(run.exit()).isZero();
+        assertThat(run.out())
+                .contains(bug.guarantee(), bug.explanation())
+                .contains("./schism test " + String.join(" ", bug.reproduction()))
+                .contains("./schism test " + String.join(" ", bug.control()));
+    }
+
+    @Test
+    void showsEachNamedBug() {
+        CommandRun run = CommandRun.of("bugs", "naive-bank", "jetcd-wr", "--list");
+
+        assertThat(run.exit()).isZero();
+        assertThat(run.out().lines().filter(line -> !line.isBlank() && !line.startsWith(" ")))
+                .satisfiesExactly(
+                        first -> assertThat(first).startsWith("naive-bank: "),
+                        second -> assertThat(second).startsWith("jetcd-wr: "));
+    }
+
+    @Test
+    void rejectsUnknownName() {
+        CommandRun run = CommandRun.of("bugs", "heisenbug");
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("heisenbug").contains("ratis-default-reads");
+    }
+
+    @Test
+    void rejectsFewerThanOneRun() {
+        assertThat(CommandRun.of("bugs", "naive-bank", "--repeat", "0").exit()).isEqualTo(64);
+        assertThat(CommandRun.of("bugs", "naive-bank", "--attempts", "-1").exit())
+                .isEqualTo(64);
+    }
+
+    @Test
+    void skipsBugThatRequiresAnotherEtcdVersion() {
+        KnownBug bug = KnownBugs.named("etcd-stale-linearizable-reads");
+
+        assertThat(BugsCommand.refusal(bug, "3.4.23")).isEmpty();
+        assertThat(BugsCommand.refusal(bug, "3.5.16")).isEmpty();
+        assertThat(BugsCommand.refusal(bug, "3.5.30"))
+                .hasValueSatisfying(line -> assertThat(line)
+                        .contains(bug.name(), "3.4.23 or 3.5.16", "but found 3.5.30", ".ci/fetch-etcd")
+                        .hasLineCount(1));
+    }
+
+    @Test
+    void explainsHowToBuildRequiredExample() {
+        CommandRun run = CommandRun.of("bugs", "jraft-lease-reads");
+
+        assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(run.err()).contains("docs/examples/sofajraft/README.md", "--plugin docs/examples/sofajraft/target");
+    }
+}

@@ -1,0 +1,112 @@
+package io.schism.harness.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.environment.process.JvmOptions;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs a copy of the {@code ./schism} launcher with a stub jar that points to the test class path. */
+@Timeout(120)
+class LauncherIT {
+    @TempDir
+    Path home;
+
+    private Path jar;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.copy(Path.of("../../schism"), home.resolve("schism"), StandardCopyOption.COPY_ATTRIBUTES);
+        Path target = Files.createDirectories(home.resolve("harness/distribution/target"));
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        jar = Files.createDirectories(target.resolve("lib")).resolve("schism-cli.jar");
+        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        Files.createFile(target.resolve(".built"));
+    }
+
+    @Test
+    void exitsWithUsageErrorWhenAJvmOptionIsMistyped() throws Exception {
+        ForkedJvm.Result result = launch(Map.of("SCHISM_JAVA_OPTS", "-Xmx8gb"), "--version");
+
+        assertThat(result.exit()).isEqualTo(ExitCode.USAGE.number());
+        assertThat(result.output()).hasLineCount(1).contains("SCHISM_JAVA_OPTS", "Invalid maximum heap size");
+    }
+
+    @Test
+    void exitsWithHarnessErrorWhenTheJvmCannotStart() throws Exception {
+        ForkedJvm.Result result = launch(Map.of("JAVA_TOOL_OPTIONS", "-Xmx1k"), "--help");
+
+        assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(result.output()).hasLineCount(1).contains("does not start", "Too small maximum heap");
+    }
+
+    @Test
+    void exitsWithHarnessErrorWhenTheBuildIsMissing() throws Exception {
+        Files.delete(jar);
+
+        ForkedJvm.Result result = launch(Map.of(), "--version");
+
+        assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(result.output()).hasLineCount(1).contains("main class", ".built");
+    }
+
+    @Test
+    void appendsUserJvmOptionsAndAllowsOverridingCollector() throws Exception {
+        ForkedJvm.Result result =
+                launch(Map.of("SCHISM_JAVA_OPTS", "-XX:+UseG1GC -XX:+PrintCommandLineFlags"), "--version");
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(result.output()).contains("-XX:+UseG1GC", "-XX:TieredStopAtLevel=1");
+        assertThat(home.resolve("schism")).content().contains(JvmOptions.ALLOW_NATIVE_ACCESS, JvmOptions.ALLOW_UNSAFE);
+    }
+
+    @Test
+    void exitsWithHarnessErrorAndAHintWhenAHistoryDoesNotFitTheHeap() throws Exception {
+        Path history = home.resolve("history.jsonl");
+        try (var out = Files.newBufferedWriter(history)) {
+            for (int i = 0; i < 40_000; i++) {
+                String rest = "\",\"process\":0,\"f\":\"write\",\"value\":\"" + i + "x".repeat(500) + "\"}\n";
+                out.write("{\"type\":\"invoke" + rest + "{\"type\":\"ok" + rest);
+            }
+        }
+
+        ForkedJvm.Result result =
+                launch(Map.of("SCHISM_JAVA_OPTS", "-Xmx16m -XX:+UseSerialGC"), "check", history.toString());
+
+        assertThat(result.exit()).as(result.output()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(result.output()).contains("is full", "SCHISM_JAVA_OPTS=-Xmx1g");
+    }
+
+    private ForkedJvm.Result launch(Map<String, String> environment, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(home.resolve("schism").toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder launcher = new ProcessBuilder(command);
+        launcher.environment().remove("SCHISM_JAVA_OPTS");
+        launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        launcher.environment().putAll(environment);
+        return ForkedJvm.Result.of(launcher);
+    }
+}

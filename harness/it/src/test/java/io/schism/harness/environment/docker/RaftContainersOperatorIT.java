@@ -1,0 +1,40 @@
+package io.schism.harness.environment.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.system.OperatorContract;
+import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.target.AdminControl.Action;
+import java.nio.file.Path;
+import java.util.Optional;
+
+class RaftContainersOperatorIT extends OperatorContract {
+    @Override
+    protected TestedSystem system() {
+        RequiresDocker.containers();
+        return Systems.named("ratis").create();
+    }
+
+    @Override
+    protected Environment environment(Path directory) {
+        DockerEngine engine = DockerEngine.connect();
+        LocalImages images = new LocalImages(engine.client(), line -> {});
+        return DockerEnvironment.create(
+                engine,
+                ContainerRuns.options(
+                        "raft-members-" + ProcessHandle.current().pid() + "-" + System.nanoTime(),
+                        3,
+                        images.buildIfMissing(system().imageSpec(Optional.empty())),
+                        images,
+                        directory));
+    }
+
+    @Override
+    protected String expectedResultPattern(Action action) {
+        assertThat(action).isEqualTo(Action.SNAPSHOT);
+        return "took a snapshot at index [\\d,]+ \\(previous snapshot: [-\\d,]+\\)";
+    }
+}

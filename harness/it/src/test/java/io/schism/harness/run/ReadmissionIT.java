@@ -1,0 +1,98 @@
+package io.schism.harness.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.harness.Requires;
+import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.system.Readiness;
+import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.target.Control;
+import io.schism.nemesis.target.MembershipControl;
+import io.schism.nemesis.target.Node;
+import io.schism.results.RunInfo;
+import io.schism.results.store.RunDirectory;
+import io.schism.results.store.RunStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a node whose removal took effect after the request timed out is re-added before the final checks. */
+@Timeout(600)
+class ReadmissionIT {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+    private static final Node REMOVED = new Node("n3");
+
+    @TempDir
+    Path runs;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "ratis"})
+    void readdsNodeRemovedByTimedOutRequest(String name) throws Exception {
+        if (name.equals("etcd")) {
+            Requires.etcd();
+        }
+        RunConfiguration configuration = RunConfiguration.builder()
+                .system(name)
+                .nodes(3)
+                .seed(1)
+                .runs(runs)
+                .build();
+        TestedSystem system = Systems.named(name).create();
+        RunInfo info = RunFacts.of(configuration, system, 1);
+        RunDirectory directory = RunStore.at(runs).create(info);
+        try (Environment environment = Environments.create(configuration, system, directory.path(), false, line -> {});
+                RunLog log = RunLog.open(directory, info)) {
+            environment.start(system);
+            Readiness.await(environment, system, START_TIMEOUT);
+            Controls controls = new FaultPlanning(configuration).controls(environment, system);
+            MembershipControl membership = controls.get(Control.MEMBERSHIP);
+            membership.remove(REMOVED);
+            environment.processes().kill(REMOVED);
+            environment.processes().start(REMOVED);
+            assertThat(members(membership)).isNotEmpty().doesNotContain(REMOVED);
+            Duration shortTimeout = Duration.ofSeconds(5);
+            assertThatThrownBy(() -> Readiness.await(environment, system, shortTimeout))
+                    .isInstanceOf(EnvironmentException.class);
+
+            Readmission.await(
+                    controls,
+                    log,
+                    () -> Readiness.await(
+                            environment, system, members(membership).contains(REMOVED) ? START_TIMEOUT : shortTimeout));
+
+            assertThat(members(membership)).containsExactlyElementsOf(environment.nodes());
+            assertThat(log.history().operations())
+                    .filteredOn(operation -> operation.f().equals("membership"))
+                    .extracting(operation -> String.valueOf(((Map<?, ?>) operation.value()).get("phase")))
+                    .containsExactly("begun", "healed");
+        }
+        assertThat(Files.exists(directory.path().resolve("data"))).isFalse();
+    }
+
+    /** Polls the membership until a leader is elected, which can take long on a busy machine. */
+    private static List<Node> members(MembershipControl membership) {
+        return Polling.until(
+                found -> !found.isEmpty(),
+                () -> {
+                    try {
+                        return membership.members();
+                    } catch (FaultException noLeader) {
+                        return List.of();
+                    }
+                },
+                Duration.ofMillis(100),
+                START_TIMEOUT);
+    }
+}

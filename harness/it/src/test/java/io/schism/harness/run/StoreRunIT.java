@@ -1,0 +1,132 @@
+package io.schism.harness.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.harness.Requires;
+import io.schism.nemesis.run.FaultScenario;
+import io.schism.results.cluster.CoverageChecker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the store workload on real clusters: linearizable configurations pass, and weaker ones are detected. */
+@Timeout(600)
+class StoreRunIT {
+    private static final int MAX_RUNS = 4;
+
+    @TempDir
+    Path runs;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "etcd"})
+    void passesHealthyClusters(String system) {
+        if (system.equals("etcd")) {
+            Requires.etcd();
+        }
+        CheckResult replay = replay(store(system).faults("none").timeLimit(Duration.ofSeconds(6)));
+
+        assertThat(replay.verdict()).as(replay.reason()).isEqualTo(Verdict.VALID);
+        assertThat((Long) replay.details().get("responses")).isPositive();
+    }
+
+    /**
+     * Stale reads occur without any fault, because runs of the store workload delay the replication traffic of one node
+     * at a time.
+     */
+    @ParameterizedTest
+    @CsvSource({"ratis, stale", "etcd, serializable"})
+    void detectsStaleLocalReads(String system, String read) {
+        if (system.equals("etcd")) {
+            Requires.etcd();
+        }
+        assertDetected(
+                store(system).settings(Map.of("read", read)).faults("none").timeLimit(Duration.ofSeconds(8)));
+    }
+
+    @Test
+    void detectsStaleDefaultReadsInRatis() {
+        assertDetected(store("ratis")
+                .settings(Map.of("read", "default", "election-timeout", "2s"))
+                .plan(Path.of("builtin:drop-inbound-then-partition-leader"))
+                .timeLimit(Duration.ofSeconds(23)));
+    }
+
+    @Test
+    void usesTargetedFaultsByDefaultAndRecordsReplayablePlan() {
+        RunOutcome outcome = WholeRun.of(
+                store("ratis").settings(Map.of("read", "logged")).seed(1).timeLimit(Duration.ofSeconds(10)));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
+        PublishedSchemas.assertValidVerdict(outcome.directory());
+        assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
+                .isNotEmpty()
+                .hasSameSizeAs(outcome.record().faults());
+        assertThat(CoverageChecker.counts(outcome.result()).keySet())
+                .containsAll(Stream.of(FaultScenario.values())
+                        .map(FaultScenario::coverage)
+                        .toList());
+    }
+
+    @Test
+    void usesRandomFaultsWhenAnOptionConfiguresThem() {
+        RunOptions paced = store("ratis").faultInterval(Duration.ofSeconds(2));
+
+        assertThat(paced.build().faults()).isEqualTo("partition,kill,pause");
+        assertThatThrownBy(() -> paced.faults("targeted").build()).hasMessageContaining("--fault-interval");
+    }
+
+    @Test
+    void keepsExplicitSettingsInTargetedRuns() {
+        assertThat(store("etcd")
+                        .settings(Map.of("snapshot-threshold", "7"))
+                        .build()
+                        .settings())
+                .isEqualTo(Map.of("snapshot-threshold", "7", "catch-up-entries", "500"));
+        assertThat(store("etcd").faults("kill").build().settings()).isEmpty();
+    }
+
+    @Test
+    void rejectsRatisDirectoryContainingComma() {
+        assertThatThrownBy(() -> replay(store("ratis").runs(runs.resolve("a,b")).faults("none")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("the path contains a comma");
+    }
+
+    private static void assertDetected(RunOptions options) {
+        for (int seed = 1; seed <= MAX_RUNS; seed++) {
+            CheckResult replay = replay(options.seed(seed));
+            if (replay.verdict() == Verdict.INVALID) {
+                assertThat(replay.evidence().get(0).title()).isEqualTo("stale-read");
+                return;
+            }
+        }
+        throw new AssertionError("the seeded bug was not detected in " + MAX_RUNS + " runs");
+    }
+
+    private RunOptions store(String system) {
+        return RunConfiguration.builder()
+                .system(system)
+                .workload("store")
+                .nodes(3)
+                .runs(runs);
+    }
+
+    private static CheckResult replay(RunOptions options) {
+        return new TestRun(options.build(), line -> {})
+                .execute().result().parts().stream()
+                        .filter(part -> part.checker().equals("replay"))
+                        .findFirst()
+                        .orElseThrow();
+    }
+}

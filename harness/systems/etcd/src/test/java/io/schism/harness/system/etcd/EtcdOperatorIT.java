@@ -1,0 +1,36 @@
+package io.schism.harness.system.etcd;
+
+import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.local.LocalEnvironment;
+import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.system.OperatorContract;
+import io.schism.harness.system.TestedSystem;
+import io.schism.nemesis.target.AdminControl.Action;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class EtcdOperatorIT extends OperatorContract {
+    @Override
+    protected TestedSystem system() {
+        return TestEtcd.orSkip();
+    }
+
+    @Override
+    protected Environment environment(Path directory) {
+        return LocalEnvironment.create(LocalLayout.of(3, directory));
+    }
+
+    @Test
+    void keepsMembershipWithoutQuorum() {
+        assertMembershipUnchangedWithoutQuorum();
+    }
+
+    @Override
+    protected String expectedResultPattern(Action action) {
+        return switch (action) {
+            case COMPACT -> "(was already )?compacted (up to|beyond) revision \\d+.*";
+            case DEFRAGMENT -> "defragmented from [\\d,]+ to [\\d,]+ bytes";
+            case SNAPSHOT -> "streamed a snapshot of [\\d,]+ bytes at revision [\\d,]+";
+        };
+    }
+}
