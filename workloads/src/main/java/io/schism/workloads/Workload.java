@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -74,6 +75,14 @@ public interface Workload {
      */
     default Map<String, Object> seededParameters(WorkloadOptions options) {
         return Map.of();
+    }
+
+    /**
+     * Describes, in one line, what the workload leaves out because the system lacks an optional capability. Empty if
+     * it leaves out nothing.
+     */
+    default Optional<String> untested(WorkloadOptions options) {
+        return Optional.empty();
     }
 
     /** Returns the generator of the main phase, without rate or time limit. */

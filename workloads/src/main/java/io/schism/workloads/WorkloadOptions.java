@@ -1,6 +1,10 @@
 package io.schism.workloads;
 
+import io.schism.workloads.client.MultiVersionStore;
+import io.schism.workloads.client.RangeStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.TransactionalStore;
+import io.schism.workloads.client.WatchableStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +20,7 @@ import java.util.stream.IntStream;
  * @param timeLimit the duration of the main phase
  * @param seed the seed for all random choices
  * @param operationsPerKey the approximate number of operations on a key before the workload moves on to a new key
- * @param leases whether the system supports leases, for workloads that use them optionally
+ * @param capabilities the interfaces that the system's sessions offer, for workloads that use some optionally
  * @param transactions the shape of generated transactions
  * @param extras the optional features that the system supports
  */
@@ -27,7 +31,7 @@ public record WorkloadOptions(
         Duration timeLimit,
         long seed,
         int operationsPerKey,
-        boolean leases,
+        Set<Class<?>> capabilities,
         TransactionShape transactions,
         Set<Feature> extras) {
     /** The default lifetime of a key in seconds, which is longer than one fault in the default schedule. */
@@ -38,6 +42,7 @@ public record WorkloadOptions(
         nodeNames = List.copyOf(nodeNames);
         positive("nodes", nodeNames.size());
         positive("operationsPerKey", operationsPerKey);
+        capabilities = Set.copyOf(capabilities);
         extras = Set.copyOf(extras);
         if (!(rate >= 0) || rate > 1e9) {
             throw new IllegalArgumentException("rate (" + rate
@@ -51,6 +56,16 @@ public record WorkloadOptions(
     /** Returns a builder with the default options. */
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** Returns whether the system has a capability, such as {@code WatchableStore.class}, or a subtype of it. */
+    public boolean supports(Class<?> capability) {
+        for (Class<?> offered : capabilities) {
+            if (capability.isAssignableFrom(offered)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the number of nodes. */
@@ -86,7 +101,8 @@ public record WorkloadOptions(
         private Duration timeLimit = Duration.ofSeconds(30);
         private long seed;
         private int operationsPerKey;
-        private boolean leases;
+        private Set<Class<?>> capabilities =
+                Set.of(RangeStore.class, TransactionalStore.class, MultiVersionStore.class, WatchableStore.class);
         private TransactionShape transactions = TransactionShape.DEFAULT;
         private Set<Feature> extras = Set.of();
 
@@ -138,9 +154,9 @@ public record WorkloadOptions(
             return this;
         }
 
-        /** Sets whether the system supports leases. Defaults to false. */
-        public Builder leases(boolean supported) {
-            this.leases = supported;
+        /** Sets the system's capabilities. Defaults to ranges, transactions, historical reads and watches. */
+        public Builder capabilities(Set<Class<?>> offered) {
+            this.capabilities = offered;
             return this;
         }
 
@@ -164,7 +180,7 @@ public record WorkloadOptions(
         public WorkloadOptions build() {
             int keyOperations = operationsPerKey > 0 ? operationsPerKey : keyOperations();
             return new WorkloadOptions(
-                    concurrency, nodes, rate, timeLimit, seed, keyOperations, leases, transactions, extras);
+                    concurrency, nodes, rate, timeLimit, seed, keyOperations, capabilities, transactions, extras);
         }
 
         private int keyOperations() {

@@ -8,6 +8,7 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.GuardedObjects;
+import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Pages;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.Watches;
@@ -54,7 +55,7 @@ public final class KubernetesWorkload implements SessionWorkload {
 
     @Override
     public Generator generator(WorkloadOptions options) {
-        return new ApiRequestGenerator(0, options.leases(), options.extras());
+        return new ApiRequestGenerator(0, options.supports(Leases.class), options.extras());
     }
 
     /** Lists all objects once more on every server, retrying until its cache has caught up. */

@@ -9,10 +9,10 @@ import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.RevisionedStore;
-import io.schism.workloads.client.RevisionedStore.WatchStream;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
+import io.schism.workloads.client.WatchableStore;
+import io.schism.workloads.client.WatchableStore.WatchStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ final class CachingClient implements Client {
     private static final String PREFIX = "cached/";
     private static final long EMPTY = -1;
 
-    private final RevisionedStore store;
+    private final WatchableStore store;
     private final boolean reloadOnCompaction;
     private final Map<String, TreeSet<Long>> cache = new HashMap<>();
     /** The revision that the client believes its cache reflects. */
@@ -43,7 +43,7 @@ final class CachingClient implements Client {
      *
      * @param reloadOnCompaction whether to reload the cache if the events that it needs have been compacted
      */
-    CachingClient(RevisionedStore store, boolean reloadOnCompaction) {
+    CachingClient(WatchableStore store, boolean reloadOnCompaction) {
         this.store = store;
         this.reloadOnCompaction = reloadOnCompaction;
     }

@@ -12,10 +12,10 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Numbers;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.Transactions;
+import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
@@ -107,14 +107,14 @@ public final class SetWorkload implements SessionWorkload {
 
     @Override
     public List<Class<?>> requiredCapabilities() {
-        return source == Source.STORE ? List.of(Transactions.class) : List.of(RevisionedStore.class);
+        return source == Source.STORE ? List.of(Transactions.class) : List.of(WatchableStore.class);
     }
 
     @Override
     public Client client(Session session) {
         return source == Source.STORE
                 ? new SetClient(session.require(Transactions.class))
-                : new CachingClient(session.require(RevisionedStore.class), source == Source.CACHE);
+                : new CachingClient(session.require(WatchableStore.class), source == Source.CACHE);
     }
 
     /**

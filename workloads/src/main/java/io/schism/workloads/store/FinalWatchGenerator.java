@@ -16,8 +16,10 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Generates the final phase of the {@code store} workload. Writes a sentinel key, watches each node from revision 1 up
@@ -30,6 +32,7 @@ final class FinalWatchGenerator implements Generator {
     private static final int MAX_ATTEMPTS = 20;
 
     private final int nodes;
+    private final StoreCapabilities store;
     /** The revision up to which the main phase observed every event. */
     private final long observedRevision;
     /** The revision of the sentinel write, or 0 until it succeeds. */
@@ -51,13 +54,14 @@ final class FinalWatchGenerator implements Generator {
      */
     private record WatchProgress(long from, int process, int failures, long notBefore) {}
 
-    FinalWatchGenerator(int nodes, History before) {
-        this(nodes, deliveredRevision(before), 0, -1, 0, new WatchProgress[nodes], 0);
+    FinalWatchGenerator(int nodes, StoreCapabilities store, History before) {
+        this(nodes, store, deliveredRevision(before), 0, -1, 0, new WatchProgress[nodes], 0);
         Arrays.fill(progressByNode, new WatchProgress(1, -1, 0, 0));
     }
 
     private FinalWatchGenerator(
             int nodes,
+            StoreCapabilities store,
             long observedRevision,
             long sentinelRevision,
             int writer,
@@ -65,6 +69,7 @@ final class FinalWatchGenerator implements Generator {
             WatchProgress[] progressByNode,
             long notBefore) {
         this.nodes = nodes;
+        this.store = store;
         this.observedRevision = observedRevision;
         this.sentinelRevision = sentinelRevision;
         this.writer = writer;
@@ -126,12 +131,26 @@ final class FinalWatchGenerator implements Generator {
         Operation last = context.invocation(thread, task(new Put("end", "end" + writes)));
         return new Emit(
                 last,
-                new FinalWatchGenerator(nodes, observedRevision, 0, last.process(), writes + 1, progressByNode, 0));
+                new FinalWatchGenerator(
+                        nodes, store, observedRevision, 0, last.process(), writes + 1, progressByNode, 0));
     }
 
     private Generator reads() {
-        return FinalReads.onEveryNode(
-                List.of(task(new Get(ALL, sentinelRevision, 0, null, Part.ENTRIES, true))), nodes);
+        return store.history()
+                ? read(nodes, store, keys -> new Get(keys, sentinelRevision, 0, null, Part.ENTRIES, true))
+                : readLatest(nodes, store);
+    }
+
+    /** Reads all keys from each node at the latest revision. */
+    static Generator readLatest(int nodes, StoreCapabilities store) {
+        return read(nodes, store, Get::new);
+    }
+
+    private static Generator read(int nodes, StoreCapabilities store, Function<KeyRange, Get> get) {
+        Stream<KeyRange> keys = store.ranges()
+                ? Stream.of(ALL)
+                : IntStream.range(0, KnownState.KEYS).mapToObj(key -> KeyRange.one(KnownState.key(key)));
+        return FinalReads.onEveryNode(keys.map(range -> task(get.apply(range))).toList(), nodes);
     }
 
     private static Task task(StoreRequest request) {
@@ -150,7 +169,8 @@ final class FinalWatchGenerator implements Generator {
     private FinalWatchGenerator with(int node, WatchProgress progress) {
         WatchProgress[] after = progressByNode.clone();
         after[node] = progress;
-        return new FinalWatchGenerator(nodes, observedRevision, sentinelRevision, writer, writes, after, notBefore);
+        return new FinalWatchGenerator(
+                nodes, store, observedRevision, sentinelRevision, writer, writes, after, notBefore);
     }
 
     @Override
@@ -163,7 +183,14 @@ final class FinalWatchGenerator implements Generator {
                     ? StoreResponse.of(new Put("end", ""), event.value()).revision()
                     : 0;
             return new FinalWatchGenerator(
-                    nodes, observedRevision, revision, -1, writes, progressByNode, context.time() + RETRY_DELAY_NANOS);
+                    nodes,
+                    store,
+                    observedRevision,
+                    revision,
+                    -1,
+                    writes,
+                    progressByNode,
+                    context.time() + RETRY_DELAY_NANOS);
         }
         for (int node = 0; node < nodes; node++) {
             WatchProgress progress = progressByNode[node];

@@ -21,6 +21,8 @@ final class KnownState {
     /** The number of keys shared by all clients. */
     static final int KEYS = 12;
 
+    final StoreCapabilities store;
+
     /** The highest revision in any response. */
     long revision = 1;
     /** The counter from which the next value to write is derived, so that each value is written only once. */
@@ -131,7 +133,8 @@ final class KnownState {
         }
     }
 
-    KnownState(int count, int nodes) {
+    KnownState(int count, int nodes, StoreCapabilities store) {
+        this.store = store;
         latest = new Entry[KEYS];
         from = new long[nodes];
         ahead = new long[nodes];
@@ -145,6 +148,7 @@ final class KnownState {
     }
 
     private KnownState(KnownState other) {
+        store = other.store;
         revision = other.revision;
         values = other.values;
         latest = other.latest.clone();

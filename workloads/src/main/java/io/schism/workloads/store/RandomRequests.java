@@ -49,10 +49,10 @@ final class RandomRequests {
 
     /** Returns a request that may write: half are puts, and the rest are deletes and transactions. */
     StoreRequest write() {
-        int draw = random.nextInt(20);
+        int draw = random.nextInt(known.store.transactions() ? 20 : 13);
         int key = key();
         if (draw < 10) {
-            int extraKey = draw == 0 ? random.nextInt(sizes.keys()) : 0;
+            int extraKey = draw == 0 && known.store.ranges() ? random.nextInt(sizes.keys()) : 0;
             // Sometimes write outside the keys that all clients share. Only range requests read these extra keys, which
             // make range responses large.
             return extraKey < KnownState.KEYS ? put(key) : new Put("k" + (100 + extraKey), "v" + known.values++);
@@ -91,7 +91,7 @@ final class RandomRequests {
 
     /** Returns a get or a read-only transaction that reads the key, and possibly others. */
     StoreRequest read(int key) {
-        if (random.nextInt(4) > 0) {
+        if (!known.store.transactions() || random.nextInt(4) > 0) {
             return get(key);
         }
         List<StoreRequest> reads = new ArrayList<>(List.of(new Get(KnownState.key(key))));
@@ -119,8 +119,11 @@ final class RandomRequests {
         return random.nextInt(3) > 0 ? random.nextInt(HOT_KEYS) : random.nextInt(KnownState.KEYS);
     }
 
-    /** Returns a small range that starts at the key. */
+    /** Returns a small range that starts at the key, or only the key if the store has no ranges. */
     private KeyRange smallRange(int key) {
+        if (!known.store.ranges()) {
+            return KeyRange.one(KnownState.key(key));
+        }
         return new KeyRange(
                 KnownState.key(key), KnownState.key(Math.min(KnownState.KEYS, key + 2 + random.nextInt(4))));
     }
@@ -134,7 +137,7 @@ final class RandomRequests {
 
     /** Returns the current lease of a random client, or 0 for none. */
     private long lease() {
-        return options.leases() ? known.clients[random.nextInt(known.clients.length)].lease() : 0;
+        return known.store.leases() ? known.clients[random.nextInt(known.clients.length)].lease() : 0;
     }
 
     private StoreRequest get(int key) {
@@ -155,8 +158,11 @@ final class RandomRequests {
         return plainGet(key);
     }
 
+    /** Returns a recent revision, or 0 for the latest if the store has no historical reads. */
     private long pastRevision() {
-        return Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
+        return !known.store.history()
+                ? 0
+                : Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
     }
 
     /** Returns a read for use inside a transaction. */
@@ -170,6 +176,9 @@ final class RandomRequests {
 
     /** Returns a read at the latest revision, which every store accepts inside a transaction. */
     private Get plainGet(int key) {
+        if (!known.store.ranges()) {
+            return new Get(KnownState.key(key));
+        }
         int limit = random.nextInt(4) == 0 ? 1 + random.nextInt(KnownState.KEYS) : 0;
         return switch (random.nextInt(8)) {
             case 0, 1, 2 -> new Get(KnownState.key(key));

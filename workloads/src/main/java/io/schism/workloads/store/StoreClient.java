@@ -6,10 +6,13 @@ import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.client.Client;
+import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.RevisionedStore;
-import io.schism.workloads.client.RevisionedStore.WatchStream;
+import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.WatchableStore;
+import io.schism.workloads.client.WatchableStore.WatchStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +31,15 @@ final class StoreClient implements Client {
 
     private static final int MAX_EVENTS = 5_000;
 
+    private final Session session;
     private final RevisionedStore store;
     private volatile @Nullable WatchStream stream;
     /** The watch request that resumes exactly where the open stream stopped, and can therefore reuse that stream. */
     private @Nullable Changes next;
 
-    StoreClient(RevisionedStore store) {
-        this.store = store;
+    StoreClient(Session session) {
+        this.session = session;
+        this.store = session.require(RevisionedStore.class);
     }
 
     @Override
@@ -84,8 +89,8 @@ final class StoreClient implements Client {
         }
         if (open == null) {
             open = request.watched() == null
-                    ? store.watch(request.from())
-                    : store.watch(request.from(), request.watched());
+                    ? session.require(WatchableStore.class).watch(request.from())
+                    : session.require(FilteredWatchStore.class).watch(request.from(), request.watched());
             stream = open;
         }
         return open;

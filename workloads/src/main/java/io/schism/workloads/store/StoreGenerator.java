@@ -35,10 +35,11 @@ import java.util.random.RandomGenerator;
 /**
  * Generates the main phase of the {@code store} workload, giving each client a {@link Role}.
  *
- * <p>Every node has one client that watches all events, one that rewatches past events, and one that only reads, so
- * that the node still receives requests while its writers are blocked. If the store supports leases, some clients of
- * each node keep leases alive, one grants and revokes them, and one contends for locks. If it supports filtered
- * watches, two more clients watch a few keys. All other clients write, and read what was written on another node.
+ * <p>Every node has one client that only reads, so that the node still receives requests while its writers are
+ * blocked. If the store supports watches, one client watches all events and one rewatches past events. If it supports
+ * leases, some clients of each node keep leases alive, one grants and revokes them, and one contends for locks. If it
+ * supports filtered watches, two more clients watch a few keys. All other clients write, and read what was written on
+ * another node.
  *
  * <p>Many incorrect responses arrive late, after a fault is healed. A client that has waited for one second therefore
  * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a
@@ -77,7 +78,13 @@ final class StoreGenerator implements Generator {
     private final KnownState known;
 
     StoreGenerator(WorkloadOptions options, ScaleParameters sizes) {
-        this(options, sizes, new KnownState(clients(options.concurrency(), options.nodes()), options.nodes()));
+        this(
+                options,
+                sizes,
+                new KnownState(
+                        clients(options.concurrency(), options.nodes()),
+                        options.nodes(),
+                        StoreCapabilities.of(options)));
     }
 
     private StoreGenerator(WorkloadOptions options, ScaleParameters sizes, KnownState known) {
@@ -108,26 +115,32 @@ final class StoreGenerator implements Generator {
     }
 
     private Role role(int client) {
+        Role role = preferredRole(client);
+        boolean watches = role == Role.FULL_WATCHER || role == Role.PAST_WATCHER || role == Role.FUTURE_WATCHER;
+        return watches && !known.store.watches() ? Role.READER_WRITER : role;
+    }
+
+    private Role preferredRole(int client) {
         if (known.clients.length < 2 * nodes) {
             return client == 0 ? Role.FULL_WATCHER : Role.READER_WRITER;
         }
         return switch (client / nodes) {
             case 0 -> Role.FULL_WATCHER;
-            case 2 -> options.leases() ? Role.LEASE_CHURNER : Role.PAST_WATCHER;
-            case 4 -> options.leases() ? Role.LOCKER : Role.READER;
-            case 5, 11, 12, 13 -> options.leases() ? Role.LEASE_KEEPER : Role.READER_WRITER;
+            case 2 -> known.store.leases() ? Role.LEASE_CHURNER : Role.PAST_WATCHER;
+            case 4 -> known.store.locks() ? Role.LOCKER : Role.READER;
+            case 5, 11, 12, 13 -> known.store.leases() ? Role.LEASE_KEEPER : Role.READER_WRITER;
             case 6 -> options.extras().contains(Feature.FUTURE_WATCHES) ? Role.FUTURE_WATCHER : Role.READER_WRITER;
-            case 7 -> options.leases() ? Role.PAST_WATCHER : Role.READER_WRITER;
-            case 8 -> options.leases() ? Role.READER : Role.READER_WRITER;
-            case 9, 10 ->
-                options.extras().contains(Feature.FILTERED_WATCHES) ? Role.FILTERED_WATCHER : Role.READER_WRITER;
+            case 7 -> known.store.leases() ? Role.PAST_WATCHER : Role.READER_WRITER;
+            case 8 -> known.store.leases() ? Role.READER : Role.READER_WRITER;
+            case 9, 10 -> known.store.filteredWatches() ? Role.FILTERED_WATCHER : Role.READER_WRITER;
             default -> Role.READER_WRITER;
         };
     }
 
     @Override
     public Next next(Context context) {
-        if (known.burstLeft > 0 || context.time() - known.burstStart > BURST_INTERVAL_NANOS) {
+        if (known.store.transactions()
+                && (known.burstLeft > 0 || context.time() - known.burstStart > BURST_INTERVAL_NANOS)) {
             return burst(context);
         }
         int first = context.reseeded().choose(known.clients.length);

@@ -14,6 +14,7 @@ import io.schism.workloads.generate.Generators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Sends every kind of request that applications send, and checks all responses against the store's replayed event log
@@ -37,7 +38,10 @@ public final class StoreWorkload implements SessionWorkload {
                         + " key written on one node is read on the others. With `--env local`, each node in turn receives peer"
                         + " traffic 30 to 250 ms late, to expose stale reads. A client that has waited for 1 s continues on a spare"
                         + " process, so late responses are checked too; three processes in four are spares. Watches on every node"
-                        + " record all events. The checker replays them and compares every response with the state at its revision",
+                        + " record all events. The checker replays them and compares every response with the state at its revision."
+                        + " Only single-key requests are required: the workload leaves out what a system lacks, and the verdict"
+                        + " lists it as not tested. Without watches, responses are compared with each other, and the verdict is"
+                        + " *invalid* or *unknown*",
                 "most store bugs, often within seconds: stale or incorrect reads; lost, duplicated or partial writes; incorrect"
                         + " comparisons; missing events; leases that expire early or never; and locks with two holders",
                 "leases that expire a few seconds late, and the staleness of serializable reads",
@@ -51,7 +55,7 @@ public final class StoreWorkload implements SessionWorkload {
 
     @Override
     public Client client(Session session) {
-        return new StoreClient(session.require(RevisionedStore.class));
+        return new StoreClient(session);
     }
 
     /** Runs without a rate limit, because more contention exposes bugs sooner. */
@@ -97,7 +101,23 @@ public final class StoreWorkload implements SessionWorkload {
     /** Waits for abandoned leases to expire, then collects the full event log and the final state from every node. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.phases(AbandonedLeases.awaitExpiry(main), new FinalWatchGenerator(options.nodes(), main));
+        StoreCapabilities store = StoreCapabilities.of(options);
+        return store.watches()
+                ? Generators.phases(
+                        AbandonedLeases.awaitExpiry(main), new FinalWatchGenerator(options.nodes(), store, main))
+                : FinalWatchGenerator.readLatest(options.nodes(), store);
+    }
+
+    @Override
+    public Optional<String> untested(WorkloadOptions options) {
+        StoreCapabilities store = StoreCapabilities.of(options);
+        if (store.missing().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("not tested, because the system lacks them: " + String.join(", ", store.missing())
+                + (store.watches()
+                        ? ""
+                        : "; without watches, store detects violations but is never valid, so also run register"));
     }
 
     @Override

@@ -79,11 +79,6 @@ class RevisionedKeyValueTest {
         }
 
         @Override
-        public WatchStream watch(long from) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public List<Entry> range(KeyRange keys) {
             return entries.values().stream()
                     .filter(entry -> keys.contains(entry.key()))

@@ -1,5 +1,6 @@
 package io.schism.workloads.memory;
 
+import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.GuardedObjects;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Leases;
@@ -12,9 +13,11 @@ import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StreamedRanges;
 import io.schism.workloads.client.Transactions;
+import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.client.Watches;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -96,7 +99,9 @@ public final class MemoryCluster implements SessionFactory {
         capabilities.put(StreamedRanges.class, member);
         capabilities.put(Ranges.class, member);
         capabilities.put(Pages.class, member);
-        capabilities.put(RevisionedStore.class, revisionedStore.on(this, node % NODES));
+        for (Class<?> type : List.of(RevisionedStore.class, WatchableStore.class, FilteredWatchStore.class)) {
+            capabilities.put(type, revisionedStore.on(this, node % NODES));
+        }
         capabilities.put(KeyValue.class, member);
         capabilities.put(Locks.class, new Locks(member));
         if (leases) {

@@ -14,6 +14,7 @@ import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.EmptyResponse;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RequestInterpreter;
 import io.schism.workloads.client.RequestInterpreter.Keyspace;
 import io.schism.workloads.client.RevisionedStore;
@@ -188,8 +189,8 @@ final class MemoryRevisionedStore implements Keyspace {
     }
 
     /** Returns the store as seen by clients of the given node. */
-    RevisionedStore on(MemoryCluster cluster, int node) {
-        return new RevisionedStore() {
+    FilteredWatchStore on(MemoryCluster cluster, int node) {
+        return new FilteredWatchStore() {
             @Override
             public StoreResponse execute(StoreRequest request) {
                 return cluster.call(() -> MemoryRevisionedStore.this.handleOnNode(request, node, cluster.now()));

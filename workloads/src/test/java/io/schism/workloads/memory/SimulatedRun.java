@@ -9,6 +9,9 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.Leases;
+import io.schism.workloads.client.LockStore;
+import io.schism.workloads.client.MultiVersionStore;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.generate.Context;
@@ -56,7 +59,7 @@ public final class SimulatedRun {
                 .concurrency(6)
                 .seed(seed)
                 .operationsPerKey(200)
-                .leases(true)
+                .capabilities(Set.of(MultiVersionStore.class, LockStore.class, Leases.class))
                 .extras(Set.of(Feature.PROGRESS))
                 .timeLimit(Duration.ofSeconds(20))
                 .build();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -43,7 +44,11 @@ class FinalWatchGeneratorTest {
                 changes(Operation.Type.OK, "at", 6),
                 changes(Operation.Type.INVOKE, "from", 8),
                 changes(Operation.Type.OK, "at", 9)));
-        Generator written = after(new FinalWatchGenerator(1, before), 0, Outcome.ok(Map.of("at", 12L)));
+        Generator written = after(
+                new FinalWatchGenerator(
+                        1, StoreCapabilities.of(WorkloadOptions.builder().build()), before),
+                0,
+                Outcome.ok(Map.of("at", 12L)));
         assertThat(nextRequest(written, SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
 
         // When the node has compacted the first events, or times out

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.LockStore;
+import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generator.Emit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -115,7 +118,7 @@ class StoreGeneratorTest {
         return WorkloadOptions.builder()
                 .nodes(1)
                 .concurrency(threads)
-                .leases(leases)
+                .capabilities(Set.of(leases ? LockStore.class : WatchableStore.class))
                 .build();
     }
 

@@ -7,6 +7,9 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.FilteredWatchStore;
+import io.schism.workloads.client.LockStore;
+import io.schism.workloads.client.MultiVersionStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
@@ -17,6 +20,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StoreWorkloadTest {
+    private static final Set<Class<?>> EVERYTHING =
+            Set.of(MultiVersionStore.class, FilteredWatchStore.class, LockStore.class);
+
     private static History run(Set<Feature> extras) {
         return run(extras, Bug.NONE);
     }
@@ -26,7 +32,7 @@ class StoreWorkloadTest {
                 .nodes(3)
                 .concurrency(132)
                 .rate(1_000)
-                .leases(true)
+                .capabilities(EVERYTHING)
                 .extras(extras)
                 .timeLimit(Duration.ofSeconds(20))
                 .build();
@@ -54,8 +60,7 @@ class StoreWorkloadTest {
 
     @Test
     void detectsSingleKeyWatchThatDropsEvents() {
-        CheckResult result = SimulatedRun.check(
-                new StoreWorkload(), run(Set.of(Feature.FILTERED_WATCHES), Bug.EVENTS_OF_ONE_KEY_LOST));
+        CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(), Bug.EVENTS_OF_ONE_KEY_LOST));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason())
@@ -65,8 +70,7 @@ class StoreWorkloadTest {
 
     @Test
     void detectsWrongPrevKvInWatchEvents() {
-        CheckResult result =
-                SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.FILTERED_WATCHES), Bug.PREVIOUS_VALUES_OLD));
+        CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(), Bug.PREVIOUS_VALUES_OLD));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason())

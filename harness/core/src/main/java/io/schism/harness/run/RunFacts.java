@@ -7,7 +7,6 @@ import io.schism.nemesis.target.Node;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.client.Leases;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +32,7 @@ final class RunFacts {
                 .rate(configuration.rate())
                 .timeLimit(configuration.timeLimit())
                 .seed(configuration.seed())
-                .leases(system.capabilities().contains(Leases.class))
+                .capabilities(system.capabilities())
                 .transactions(configuration.system().transactions(configuration.settings()))
                 .extras(system.extras());
         return configuration.operationsPerKey() > 0

@@ -102,6 +102,7 @@ public final class TestRun {
                 startCluster(environment, directory);
                 log = RunLog.open(directory, info);
                 system.onHistoryStart(log.nanos());
+                workload.untested(options).ifPresent(log::note);
                 log.watchRoles(system, environment);
                 JvmWatchdog watchdog = JvmWatchdog.start(
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);

@@ -57,7 +57,9 @@ import io.schism.checkers.replay.StoreResponse.PutResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.harness.system.channel.PinnedChannel;
-import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.FilteredWatchStore;
+import io.schism.workloads.client.LockStore;
+import io.schism.workloads.client.MultiVersionStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +68,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Translates store requests one-to-one into etcd RPCs to a single member. */
-final class EtcdStore implements RevisionedStore {
+final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStore {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
     private static final ByteString KEYSPACE_END = FIRST_KEY;
     /** Interval between a watch's progress requests. */

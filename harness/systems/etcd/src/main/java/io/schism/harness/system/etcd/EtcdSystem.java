@@ -25,11 +25,16 @@ import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
 import io.schism.nemesis.target.UpgradeControl;
 import io.schism.results.RoleChange.Role;
+import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.GuardedObjects;
 import io.schism.workloads.client.KeyValue;
+import io.schism.workloads.client.LeaseStore;
 import io.schism.workloads.client.Leases;
+import io.schism.workloads.client.LockStore;
 import io.schism.workloads.client.Locks;
+import io.schism.workloads.client.MultiVersionStore;
 import io.schism.workloads.client.Pages;
+import io.schism.workloads.client.RangeStore;
 import io.schism.workloads.client.Ranges;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;
@@ -37,7 +42,9 @@ import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StreamedRanges;
+import io.schism.workloads.client.TransactionalStore;
 import io.schism.workloads.client.Transactions;
+import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.client.Watches;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -334,7 +341,7 @@ final class EtcdSystem implements TestedSystem {
                             .PROGRESS); // API servers work around old etcd versions and compact on their own
         }
         return Stream.concat(
-                        Stream.of(RevisionedStore.Feature.FILTERED_WATCHES, RevisionedStore.Feature.RANGE_COMPARISONS),
+                        Stream.of(RevisionedStore.Feature.RANGE_COMPARISONS),
                         checkedIssues.stream().flatMap(issue -> issue.extra().stream()))
                 .collect(Collectors.toSet());
     }
@@ -355,6 +362,13 @@ final class EtcdSystem implements TestedSystem {
                 GuardedObjects.class,
                 Locks.class,
                 RevisionedStore.class,
+                RangeStore.class,
+                TransactionalStore.class,
+                MultiVersionStore.class,
+                WatchableStore.class,
+                FilteredWatchStore.class,
+                LeaseStore.class,
+                LockStore.class,
                 Leases.class,
                 Watches.class,
                 Replica.class));

@@ -14,6 +14,8 @@ import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.harness.system.ratis.store.NodeReport;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Locks;
+import io.schism.workloads.client.MultiVersionStore;
+import io.schism.workloads.client.RangeStore;
 import io.schism.workloads.client.Ranges;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;
@@ -21,7 +23,9 @@ import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
+import io.schism.workloads.client.TransactionalStore;
 import io.schism.workloads.client.Transactions;
+import io.schism.workloads.client.WatchableStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -31,8 +35,17 @@ import java.util.stream.Stream;
 
 /** Creates client sessions for a node of the Ratis store. */
 final class RatisSession {
-    static final Set<Class<?>> CAPABILITIES =
-            Set.of(KeyValue.class, Ranges.class, Transactions.class, Locks.class, RevisionedStore.class, Replica.class);
+    static final Set<Class<?>> CAPABILITIES = Set.of(
+            KeyValue.class,
+            Ranges.class,
+            Transactions.class,
+            Locks.class,
+            RevisionedStore.class,
+            RangeStore.class,
+            TransactionalStore.class,
+            MultiVersionStore.class,
+            WatchableStore.class,
+            Replica.class);
 
     private RatisSession() {}
 
@@ -48,7 +61,7 @@ final class RatisSession {
     }
 
     /** Passes requests to the node unchanged. Revisions are Raft log indices. */
-    private static final class RatisStore implements RevisionedStore {
+    private static final class RatisStore implements RangeStore, TransactionalStore, MultiVersionStore, WatchableStore {
         private static final long POLL_INTERVAL_MS = 10;
 
         private final PinnedChannel channel;

@@ -1,0 +1,9 @@
+package io.schism.workloads.client;
+
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+
+/** A store that can watch a key or a range, with prev_kv and with other watches on the same connection. */
+public interface FilteredWatchStore extends WatchableStore {
+    /** Watches the given keys, starting at the given revision. */
+    WatchStream watch(long from, WatchOptions watched);
+}

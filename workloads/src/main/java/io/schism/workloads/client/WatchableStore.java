@@ -1,0 +1,27 @@
+package io.schism.workloads.client;
+
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A store that can stream the changes of each revision. The changes show the outcome of every indeterminate request,
+ * so a run of the {@code store} workload can be valid only with this capability.
+ */
+public interface WatchableStore extends RevisionedStore {
+    /** Watches all keys, starting at the given revision. An implementation may poll. */
+    WatchStream watch(long from);
+
+    /** A stream of watch responses. Not thread-safe, except for {@link #close}. */
+    interface WatchStream extends AutoCloseable {
+        /**
+         * Returns the next response, which contains only whole revisions, or empty if none arrives within the timeout.
+         *
+         * @throws StoreException if the stream has ended and all earlier responses have been returned
+         */
+        Optional<WatchResponse> next(Duration timeout);
+
+        @Override
+        void close();
+    }
+}
