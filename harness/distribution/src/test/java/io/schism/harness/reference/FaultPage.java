@@ -62,8 +62,8 @@ final class FaultPage {
 
             ## Requirements
 
-            - `packet:loss`, `duplicate`, `reorder` and `corrupt` need `--env docker`, and a kernel with netem or a packet queue. `--env local` can only
-              partition, delay and throttle links.
+            - `packet:duplicate`, `reorder` and `corrupt` need `--env docker`, and a kernel with netem or a packet queue.
+            - `packet:loss` with `--env local` needs Linux 5.12 or later, root and `nft` (`apt-get install nftables`).
             - `freeze` and `memory` need control groups (cgroups). With `--env local` this means Linux and root, or cgroup v2 and
               `systemd-run --user --scope -p Delegate=yes ./schism test …`. `cpu-throttle` also works without them, but less precisely.
             - `disk`, `corrupt-file` and `power` need FUSE: `apt-get install libfuse2`, and root or `fusermount`. Each node then gets its own file system.

@@ -189,13 +189,13 @@ class CampaignTest {
 
     @Test
     void isUnknownWhenNamedFaultIsUnavailable() throws IOException {
-        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, \"packet:loss\"]\n");
+        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, \"packet:reorder\"]\n");
 
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("but not tested: packet:loss (not available on any target");
-        assertThat(lines).anyMatch(line -> line.startsWith("skipped packet:loss on ratis 3.3.0, local: "));
+        assertThat(report.reason()).contains("but not tested: packet:reorder (not available on any target");
+        assertThat(lines).anyMatch(line -> line.startsWith("skipped packet:reorder on ratis 3.3.0, local: "));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.schism.harness.tuning;
 import io.schism.harness.disk.NodeDisks;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
+import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.ssh.SshEnvironment;
 import io.schism.harness.run.Environments;
 import io.schism.harness.simulation.ClusterModel;
@@ -212,7 +213,7 @@ public record Conditions(
                 nodes,
                 roundTrip,
                 jitter,
-                loss > 0 && PacketLoss.isSupported() ? loss : 0,
+                loss > 0 && Packets.CAN_BE_LOST ? loss : 0,
                 !diskDelay.isZero() && Disks.CAN_BE_SLOWED ? diskDelay : Duration.ZERO,
                 settings,
                 program,
@@ -263,6 +264,12 @@ public record Conditions(
     /** Returns the one-way latency without packet loss. */
     Delay oneWay() {
         return Delay.atLeast(roundTrip.dividedBy(2).plus(LOOPBACK), jitter.dividedBy(2));
+    }
+
+    /** Caches whether this machine can drop packets, because finding out starts a process. */
+    private static final class Packets {
+        static final boolean CAN_BE_LOST =
+                LocalEnvironment.packetLossUnsupportedReason().isEmpty();
     }
 
     /** Caches whether this machine can slow down disks, because finding out starts a process. */

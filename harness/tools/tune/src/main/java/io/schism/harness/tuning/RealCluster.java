@@ -20,6 +20,7 @@ import io.schism.nemesis.target.DiskControl;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
+import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
@@ -62,7 +63,7 @@ final class RealCluster implements AutoCloseable {
     private final Duration cycle;
     private final Duration deadline;
     private final List<DiskControl.ActiveDiskImpairment> slowed = new ArrayList<>();
-    private final Optional<PacketLoss> loss;
+    private final Optional<NetworkControl.ActiveLinkImpairment> loss;
     private final Recorder history;
     private final Probes probes;
     private final RoleWatch roles;
@@ -115,7 +116,9 @@ final class RealCluster implements AutoCloseable {
             }
             loss = localConditions.loss() == 0
                     ? Optional.empty()
-                    : Optional.of(PacketLoss.start(environment.nodeConfigs(), localConditions.loss()));
+                    : Optional.of(environment
+                            .network()
+                            .impair(new LinkImpairment.Loss(localConditions.loss()), links(environment.nodes())));
             if (!plugin) {
                 environment.nodes().forEach(node -> sessions.put(node, connect(node)));
             }
@@ -176,7 +179,7 @@ final class RealCluster implements AutoCloseable {
 
     /** Returns why the packet loss or disk delay could not be verified; empty if both were verified. */
     Optional<String> verificationFailure() {
-        if (loss.filter(packets -> packets.dropped() == 0).isPresent()) {
+        if (loss.filter(packets -> packets.affected() == 0).isPresent()) {
             return Optional.of("no packet was dropped; increase --budget or --loss");
         }
         return slowed.stream().anyMatch(disk -> disk.affected() == 0)
@@ -317,7 +320,7 @@ final class RealCluster implements AutoCloseable {
         try {
             probes.close();
             history.close();
-            loss.ifPresent(PacketLoss::close);
+            loss.ifPresent(NetworkControl.ActiveLinkImpairment::close);
             sessions.values().forEach(Session::close);
             roles.close();
             environment.close();

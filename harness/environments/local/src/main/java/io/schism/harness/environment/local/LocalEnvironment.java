@@ -21,6 +21,7 @@ import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.CpuControl;
 import io.schism.nemesis.target.DiskControl;
 import io.schism.nemesis.target.FreezeControl;
+import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.MemoryControl;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
@@ -147,6 +148,13 @@ public final class LocalEnvironment implements Environment {
         } catch (EnvironmentException e) {
             disks.ifPresent(NodeDisks::close);
             throw e;
+        }
+    }
+
+    /** Returns why this machine cannot drop packets between local nodes, with a hint, or empty if it can. */
+    public static Optional<String> packetLossUnsupportedReason() {
+        try (LinkProxy idle = LinkProxy.of(List.of(), new SplittableRandom())) {
+            return idle.unsupportedReason(new LinkImpairment.Loss(1));
         }
     }
 

@@ -2,6 +2,7 @@ package io.schism.harness.environment.local.proxy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -37,6 +38,7 @@ final class Connection {
         near.handler(this::nearReady);
         route.forward().join(this);
         route.backward().join(this);
+        mark();
         route.forward().arrived(LinkState.SYN_BYTES);
         if (!route.forward().dropped()) {
             route.backward().arrived(LinkState.SYN_BYTES);
@@ -57,6 +59,14 @@ final class Connection {
             return LinkState.SYN_BYTES + (link == route.forward() ? outbound.queuedBytes() : 0);
         }
         return link == route.forward() ? outbound.queuedBytes() : inbound.queuedBytes();
+    }
+
+    /** Marks the packets that each socket sends, data and acknowledgements alike, with the losses of their link. */
+    void mark() {
+        near.mark(route.backward().marks());
+        if (far != null) {
+            far.mark(route.forward().marks());
+        }
     }
 
     /** Resumes connecting or delivery after an impairment on either link has been healed. */
@@ -102,8 +112,9 @@ final class Connection {
             return;
         }
         try {
-            SocketChannel channel = SocketChannel.open();
+            SocketChannel channel = SocketChannel.open(StandardProtocolFamily.INET);
             far = new Endpoint(channel, loop, this::farReady);
+            mark();
             if (channel.connect(route.target())) {
                 open(far);
                 return;

@@ -10,6 +10,7 @@ import java.nio.channels.SocketChannel;
 final class Endpoint {
     private final SocketChannel channel;
     private final SelectionKey key;
+    private int typeOfService;
 
     Endpoint(SocketChannel channel, EventLoop loop, EventLoop.Handler handler) throws IOException {
         this.channel = channel;
@@ -44,6 +45,19 @@ final class Endpoint {
         int after = enabled ? before | operation : before & ~operation;
         if (after != before) {
             key.interestOps(after);
+        }
+    }
+
+    /** Sets the type-of-service byte of the packets that this socket sends; see {@link PacketLoss}. */
+    void mark(int marks) {
+        if (marks == typeOfService) {
+            return;
+        }
+        try {
+            channel.setOption(StandardSocketOptions.IP_TOS, marks);
+            typeOfService = marks;
+        } catch (IOException e) {
+            // The socket is closed, so it sends nothing that could be lost.
         }
     }
 

@@ -7,13 +7,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effect of an active impairment on one link. This is the only class in the proxy that distinguishes impairment
- * types. Confined to the event loop, except for {@code affectedBytes}.
+ * The effect of an active impairment on one link. Confined to the event loop, except for {@code affectedBytes}.
  *
  * @param drops whether all traffic is blocked
  * @param resets whether existing connections are reset and new ones refused
  * @param delays the source of delays, or null for none
  * @param rate the bandwidth limit, or null for none
+ * @param mark the {@linkplain PacketLoss packet loss} bit to set on the link's packets, or 0 for none
  * @param affectedBytes the number of affected bytes, shared by all links of the impairment
  */
 record LinkEffect(
@@ -21,23 +21,29 @@ record LinkEffect(
         boolean resets,
         @Nullable Delays delays,
         @Nullable TokenBucket rate,
+        int mark,
         LongAdder affectedBytes) {
     /** Returns the effect of an impairment that starts now. {@code random} supplies the jitter. */
     static LinkEffect of(LinkImpairment impairment, RandomGenerator random, LongAdder affectedBytes) {
         if (impairment instanceof LinkImpairment.Drop) {
-            return new LinkEffect(true, false, null, null, affectedBytes);
+            return new LinkEffect(true, false, null, null, 0, affectedBytes);
         }
         if (impairment instanceof LinkImpairment.Reset) {
-            return new LinkEffect(false, true, null, null, affectedBytes);
+            return new LinkEffect(false, true, null, null, 0, affectedBytes);
         }
         if (impairment instanceof LinkImpairment.Delay delay) {
-            return new LinkEffect(false, false, new Delays(delay, random), null, affectedBytes);
+            return new LinkEffect(false, false, new Delays(delay, random), null, 0, affectedBytes);
         }
         if (impairment instanceof LinkImpairment.Rate rate) {
             return new LinkEffect(
-                    false, false, null, new TokenBucket(rate.bytesPerSecond(), System.nanoTime()), affectedBytes);
+                    false, false, null, new TokenBucket(rate.bytesPerSecond(), System.nanoTime()), 0, affectedBytes);
         }
         throw new IllegalArgumentException("the proxy does not support " + impairment.kind());
+    }
+
+    /** Returns the effect that subjects the link's packets to a packet loss rule. */
+    static LinkEffect of(PacketLoss.Rule rule) {
+        return new LinkEffect(false, false, null, null, rule.mark(), new LongAdder());
     }
 
     /** Returns why the proxy does not support the impairment, with a hint, or empty if it does. */

@@ -18,11 +18,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>delay</em> delays all data and preserves its order. A connection attempt is delayed by the sum of both
  *       directions. Multiple delays add up.
  *   <li><em>rate</em> is shared by all connections of the link. If there are several limits, the lowest applies.
+ *   <li><em>loss</em> makes the kernel drop packets that the proxy sends over the link, so TCP retransmits them. It
+ *       needs root and nftables, and counts packets instead of bytes; see {@link PacketLoss}.
  * </ul>
  */
 public final class LinkProxy implements NetworkControl, AutoCloseable {
@@ -66,6 +70,9 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     private final ExecutorService lookupExecutor =
             Executors.newSingleThreadExecutor(DaemonThread.named("schism-dialling"));
 
+    private final Set<Integer> listeningPorts = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> targetPorts = ConcurrentHashMap.newKeySet();
+    private final PacketLoss packetLoss = new PacketLoss();
     private final RandomGenerator random;
 
     private LinkProxy(List<Node> nodes, RandomGenerator random) {
@@ -108,7 +115,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         Map<String, Route> ownerRoutes = routes.computeIfAbsent(owner, node -> new ConcurrentHashMap<>());
         peers.forEach((authority, peer) -> ownerRoutes.put(authority, route(owner, peer)));
         Function<String, @Nullable Route> names = ownerRoutes::get;
-        open(new ListeningPort(loop, at, near -> new ForwardProxy(loop, near, names).start()));
+        open(listeningPort(at, near -> new ForwardProxy(loop, near, names).start()));
     }
 
     /** Makes the peer reachable at the given lowercase {@code host:port} through every open forward proxy. */
@@ -116,7 +123,13 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         routes.forEach((owner, ownerRoutes) -> ownerRoutes.put(authority, route(owner, peer)));
     }
 
+    private ListeningPort listeningPort(InetSocketAddress at, Consumer<Endpoint> onConnection) {
+        listeningPorts.add(at.getPort());
+        return new ListeningPort(loop, at, onConnection);
+    }
+
     private Route route(Node owner, Peer peer) {
+        targetPorts.add(peer.address().getPort());
         return new Route(link(owner, peer.node()), link(peer.node(), owner), peer.address());
     }
 
@@ -128,8 +141,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     public void openClientPort(Node node, InetSocketAddress at, InetSocketAddress target) {
         LinkState forward = link(Node.CLIENTS, node);
         LinkState backward = link(node, Node.CLIENTS);
-        Route route = new Route(forward, backward, target);
-        ListeningPort listening = new ListeningPort(loop, at, near -> new Connection(loop, near, route).start());
+        Route route = route(Node.CLIENTS, new Peer(node, target));
+        ListeningPort listening = listeningPort(at, near -> new Connection(loop, near, route).start());
         open(listening);
         ClientPort port = new ClientPort(listening, target.getPort(), forward, backward);
         clientPorts.put(node, port);
@@ -161,8 +174,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
      */
     public void openPeerPort(Node node, InetSocketAddress at, InetSocketAddress target, Sockets sockets) {
         Peer peer = new Peer(node, target);
-        ListeningPort listening = new ListeningPort(
-                loop,
+        targetPorts.add(target.getPort());
+        ListeningPort listening = listeningPort(
                 at,
                 near -> lookupExecutor.execute(() -> {
                     Route route = route(
@@ -259,7 +272,9 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
 
     @Override
     public Optional<String> unsupportedReason(LinkImpairment impairment) {
-        return LinkEffect.unsupportedReason(impairment);
+        return impairment instanceof LinkImpairment.Loss
+                ? packetLoss.unsupportedReason()
+                : LinkEffect.unsupportedReason(impairment);
     }
 
     @Override
@@ -279,12 +294,38 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
             }
             states.add(state);
         }
+        if (impairment instanceof LinkImpairment.Loss loss) {
+            return dropPackets(loss, states);
+        }
         ActiveImpairment imposed = new ActiveImpairment();
         loop.call(() -> {
             states.forEach(state -> imposed.add(state, impairment));
             return true;
         });
         return imposed;
+    }
+
+    private ActiveLinkImpairment dropPackets(LinkImpairment.Loss loss, List<LinkState> states) {
+        PacketLoss.Rule rule = packetLoss.start(loss.probability(), listeningPorts, targetPorts);
+        LinkEffect effect = LinkEffect.of(rule);
+        loop.callUnlessClosed(() -> states.forEach(state -> state.add(effect)));
+        return new ActiveLinkImpairment() {
+            @Override
+            public long affected() {
+                return rule.dropped();
+            }
+
+            @Override
+            public String unit() {
+                return "packets";
+            }
+
+            @Override
+            public void close() {
+                loop.callUnlessClosed(() -> states.forEach(state -> state.remove(effect)));
+                rule.close();
+            }
+        };
     }
 
     /** An impairment that is active on a set of links. */
@@ -317,6 +358,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /** Closes every port and connection. */
     @Override
     public void close() {
+        packetLoss.close();
         lookupExecutor.shutdownNow();
         loop.close();
     }

@@ -23,6 +23,7 @@ final class LinkState {
     private List<TokenBucket> rates = List.of();
     private boolean dropped;
     private boolean refusing;
+    private int marks;
     private Runnable onChange = () -> {};
 
     void add(LinkEffect effect) {
@@ -34,6 +35,7 @@ final class LinkState {
                 effect.affectedBytes().add(SYN_BYTES);
                 connection.reset();
             }
+            connection.mark();
         }
     }
 
@@ -46,6 +48,7 @@ final class LinkState {
             if (effect.delays() != null) {
                 connection.reschedule(this);
             }
+            connection.mark();
             connection.resume();
         }
     }
@@ -53,6 +56,7 @@ final class LinkState {
     private void update() {
         dropped = effects.stream().anyMatch(LinkEffect::drops);
         refusing = effects.stream().anyMatch(LinkEffect::resets);
+        marks = effects.stream().mapToInt(LinkEffect::mark).reduce(0, (some, more) -> some | more);
         rates = new ArrayList<>();
         for (LinkEffect effect : effects) {
             TokenBucket rate = effect.rate();
@@ -87,6 +91,11 @@ final class LinkState {
 
     boolean refusing() {
         return refusing;
+    }
+
+    /** Returns the type-of-service byte for the link's packets; see {@link PacketLoss}. */
+    int marks() {
+        return marks;
     }
 
     void arrived(long bytes) {

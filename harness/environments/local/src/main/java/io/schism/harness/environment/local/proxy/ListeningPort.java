@@ -2,6 +2,7 @@ package io.schism.harness.environment.local.proxy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
@@ -33,7 +34,8 @@ final class ListeningPort {
         if (channel != null) {
             return;
         }
-        ServerSocketChannel opened = ServerSocketChannel.open();
+        // Endpoint.mark has no effect on the IPv4 packets of a dual-stack socket.
+        ServerSocketChannel opened = ServerSocketChannel.open(StandardProtocolFamily.INET);
         try {
             opened.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             opened.bind(address, BACKLOG);

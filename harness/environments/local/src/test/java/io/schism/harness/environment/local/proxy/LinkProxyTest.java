@@ -340,7 +340,6 @@ final class LinkProxyTest {
     @Test
     void rejectsPacketLevelAndInvalidImpairments() {
         for (LinkImpairment impairment : List.of(
-                new LinkImpairment.Loss(0.1),
                 new LinkImpairment.Duplicate(0.1),
                 new LinkImpairment.Reorder(0.1, Duration.ZERO),
                 new LinkImpairment.Corrupt(0.1))) {
