@@ -52,22 +52,6 @@
       <artifactId>schism-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-simulation</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-nightly</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-tune</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-learn</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
     </dependency>

@@ -28,5 +28,17 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-simulation</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
   </dependencies>
 </project>

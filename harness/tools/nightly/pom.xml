@@ -41,8 +41,16 @@
       <artifactId>schism-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-cli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
     </dependency>
   </dependencies>
 </project>

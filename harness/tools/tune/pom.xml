@@ -52,6 +52,14 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-simulation</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -1,6 +1,7 @@
 package io.schism.harness.commands;
 
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.disk.FuseMounts;
 import io.schism.harness.environment.EnvironmentException;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
             "",
             "Exit codes: 0 done (also when Docker is not running), 64 usage error, 70 something could not be removed from Docker."
         })
+@HelpPosition(120)
 final class CleanCommand extends Subcommand {
     private static final List<String> NODE_DATA = List.of("disks", "data");
 

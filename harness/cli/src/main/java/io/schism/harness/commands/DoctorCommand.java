@@ -2,6 +2,7 @@ package io.schism.harness.commands;
 
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.DoctorCheck;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Option;
 
 /** {@code schism doctor}: reports which features are available on this machine. */
 @Command(name = "doctor", description = "Show what works on this machine, what does not, and how to fix it.")
+@HelpPosition(70)
 final class DoctorCommand extends Subcommand {
     @Option(
             names = "--binary",

@@ -1,6 +1,7 @@
 package io.schism.harness.commands;
 
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.image.LocalImages;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "images",
         description = "Build container images for the nodes from the programs on this machine, and list them.")
-final class ImagesCommand extends Subcommand {
+@HelpPosition(130)
+public final class ImagesCommand extends Subcommand {
     @Option(
             names = "--binary",
             paramLabel = "PATH",

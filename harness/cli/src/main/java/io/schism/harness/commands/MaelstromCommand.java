@@ -1,5 +1,6 @@
 package io.schism.harness.commands;
 
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.run.RunOptions;
 import java.math.BigDecimal;
@@ -11,29 +12,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code schism maelstrom}: a drop-in replacement for Maelstrom's command line. */
 @Command(
         name = "maelstrom",
-        mixinStandardHelpOptions = true,
         description = {
             "Test your own nodes using Maelstrom's command line, as in Gossip Glomers.",
             "For example: ./schism maelstrom test -w echo --bin ./echo.py"
         },
         subcommands = {MaelstromCommand.Test.class, ServeCommand.class},
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
-final class MaelstromCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
+@HelpPosition(20)
+public final class MaelstromCommand extends Subcommand {
     @Override
-    public void run() {
+    public Integer call() {
         throw new ParameterException(spec.commandLine(), "no command given; use test or serve");
     }
 

@@ -1,11 +1,9 @@
 package io.schism.harness.commands;
 
-import io.schism.harness.commands.check.CheckCommand;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.SafeWriter;
+import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.commands.simulate.SimulateCommand;
-import io.schism.harness.commands.tune.TuneCommand;
 import io.schism.harness.custom.OwnSystems;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.run.Heap;
@@ -19,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The entry point of {@code schism}. Each subcommand is registered here, returns the numeric value of an
+ * The entry point of {@code schism}. {@link Commands} finds the subcommands. Each returns the numeric value of an
  * {@link ExitCode}, and throws {@link UsageException} for usage errors that the parser cannot detect.
  */
 @Command(
@@ -44,21 +41,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "Split your cluster, then check its history.",
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 public final class Main implements Runnable {
-    private static final List<Class<?>> COMMANDS = List.of(
-            TestCommand.class,
-            MaelstromCommand.class,
-            CheckCommand.class,
-            SimulateCommand.class,
-            TuneCommand.class,
-            LearnCommand.class,
-            DoctorCommand.class,
-            NightlyCommand.class,
-            ShrinkCommand.class,
-            BugsCommand.class,
-            ServeCommand.class,
-            CleanCommand.class,
-            ImagesCommand.class,
-            BenchCommand.class);
 
     /** Environment variable that enables stack traces for unexpected errors. */
     private static final String TRACE = "SCHISM_TRACE";
@@ -91,10 +73,10 @@ public final class Main implements Runnable {
 
     public static void main(String[] arguments) {
         Thread.setDefaultUncaughtExceptionHandler(Main::unhandled);
-        List<String> argumentList = List.of(arguments);
+
         int exit = ExitCode.HARNESS.number();
         try {
-            exit = commandLine(argumentList::contains).execute(arguments);
+            exit = commandLineFor(List.of(arguments)).execute(arguments);
         } catch (RuntimeException | Error e) {
             reportCrash(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
         } finally {
@@ -106,24 +88,35 @@ public final class Main implements Runnable {
 
     /** Returns the command-line parser with all subcommands. Tests replace its output writers. */
     static CommandLine commandLine() {
-        return commandLine(name -> true);
+        return commandLine(Commands.all(), name -> true);
+    }
+
+    /** Returns a parser that executes these arguments, and sets up only what they need. */
+    public static CommandLine commandLineFor(List<String> arguments) {
+        return commandLine(Commands.neededFor(arguments), arguments::contains);
     }
 
     /**
      * Returns a command line in which only the selected subcommands have options. Scanning for options dominates
      * startup time.
      */
-    static CommandLine commandLine(Predicate<String> selected) {
+    private static CommandLine commandLine(List<Class<? extends Subcommand>> commands, Predicate<String> selected) {
         CommandLine line = new Spellings(new Main());
-        for (Class<?> type : COMMANDS) {
+        for (Class<?> type : commands) {
             Command command = type.getAnnotation(Command.class);
             CommandSpec placeholder = CommandSpec.create();
             placeholder.usageMessage().description(command.description());
             line.addSubcommand(command.name(), selected.test(command.name()) ? type : placeholder);
         }
-        if (selected.test("test")) {
-            TestHelp.showCommon(Objects.requireNonNull(line.getSubcommands().get("test")));
+        CommandLine test = line.getSubcommands().get("test");
+        if (test != null && selected.test("test")) {
+            TestHelp.showCommon(test);
         }
+        return withConventions(line);
+    }
+
+    /** Gives a parser the duration syntax, one-line errors and exit codes of {@code schism}, and returns it. */
+    public static CommandLine withConventions(CommandLine line) {
         line.registerConverter(Duration.class, new DurationConverter());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(Main::handleUsageError);
@@ -147,7 +140,7 @@ public final class Main implements Runnable {
     }
 
     /** Returns the command that launches Schism in a new JVM with the same class path and JVM options. */
-    List<String> relaunchCommand() {
+    public List<String> relaunchCommand() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());

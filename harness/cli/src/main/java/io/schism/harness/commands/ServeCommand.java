@@ -1,6 +1,7 @@
 package io.schism.harness.commands;
 
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Option;
             "Browse, search and compare runs in a web browser.",
             "The server is read-only and listens on 127.0.0.1. Press Ctrl-C to stop it."
         })
-final class ServeCommand extends Subcommand {
+@HelpPosition(110)
+public final class ServeCommand extends Subcommand {
     private static final int HIGHEST_PORT = 65_535;
 
     @Option(

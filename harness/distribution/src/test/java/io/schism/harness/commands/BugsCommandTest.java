@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.nightly.BugsCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

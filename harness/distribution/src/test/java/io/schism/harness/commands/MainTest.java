@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,24 +43,12 @@ class MainTest {
 
     @Test
     void showsSameHelpWhenSubcommandsAreNotLoaded() {
-        assertThat(Main.commandLine(name -> false).getUsageMessage())
+        assertThat(Main.commandLineFor(List.of()).getUsageMessage())
                 .isEqualTo(Main.commandLine().getUsageMessage());
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "test",
-                "check",
-                "doctor",
-                "bugs",
-                "serve",
-                "clean",
-                "images",
-                "bench",
-                "bench systems",
-                "bench engine"
-            })
+    @ValueSource(strings = {"test", "check", "doctor", "bugs", "serve", "clean", "images"})
     void showsTheHelpOfEveryCommand(String command) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.add("--help");
@@ -81,17 +70,40 @@ class MainTest {
                         "for ratis read, heartbeat,",
                         "for etcd read,",
                         "low (a fault every 10 s), medium (a fault every 5 s), high (a fault every 2 s)");
-        assertThat(CommandRun.of("bench", "--help").out()).contains("the overhead of the harness.");
-        assertThat(CommandRun.of("bench", "systems", "--help").out()).contains("95 %");
     }
 
     @Test
-    void exitsWith70BeforeTheFirstTableWhenEtcdIsMissing() {
-        CommandRun run = CommandRun.of("bench", "systems", "--system", "ratis,etcd", "--binary", "/nowhere/etcd");
+    void listsTheCommandsOfAllModulesInOneOrder() {
+        assertThat(Main.commandLine().getSubcommands().keySet())
+                .containsSubsequence(
+                        "test",
+                        "maelstrom",
+                        "check",
+                        "simulate",
+                        "tune",
+                        "learn",
+                        "doctor",
+                        "nightly",
+                        "shrink",
+                        "bugs",
+                        "serve",
+                        "clean",
+                        "images")
+                .doesNotContain("bench");
+    }
 
-        assertThat(run.exit()).isEqualTo(70);
-        assertThat(run.out()).isEmpty();
-        assertThat(run.err()).contains("/nowhere/etcd");
+    @Test
+    void loadsOtherCommandsOnlyIfTheArgumentsCanNeedThem() {
+        assertThat(loadedFor("check x")).containsExactly("check");
+        assertThat(loadedFor("--plugin nightly test --runs tune")).containsExactly("test");
+        assertThat(loadedFor("--help test")).contains("nightly");
+        assertThat(loadedFor("bugs test")).contains("bugs");
+    }
+
+    private static Set<String> loadedFor(String arguments) {
+        return Main.commandLineFor(List.of(arguments.split(" ")))
+                .getSubcommands()
+                .keySet();
     }
 
     @Test
@@ -102,21 +114,10 @@ class MainTest {
     }
 
     @Test
-    void rejectsInvalidBenchmarkOptions() {
-        for (String[] arguments : new String[][] {
-            {"bench", "systems", "--processes", "0"},
-            {"bench", "systems", "--slices", "0"},
-            {"bench", "systems", "--slice", "0s"},
-            {"bench", "systems", "--etcdctl-load", "xxl"},
-            {"bench", "systems", "--system", "nothing"},
-            {"bench", "systems", "--processes", "13"},
-            {"bench", "systems", "--nodes", "1", "--processes", "2,3"},
-            {"doctor", "--system", "nothing"},
-        }) {
-            CommandRun run = CommandRun.of(arguments);
+    void rejectsAnOptionOfAnotherCommand() {
+        CommandRun run = CommandRun.of("doctor", "--system", "nothing");
 
-            assertThat(run.exit()).as(String.join(" ", arguments)).isEqualTo(64);
-            assertThat(run.err().lines()).singleElement().asString().startsWith("schism: ");
-        }
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err().lines()).singleElement().asString().startsWith("schism: ");
     }
 }

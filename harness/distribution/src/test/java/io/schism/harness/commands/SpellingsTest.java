@@ -126,7 +126,7 @@ class SpellingsTest {
             test --node ./node.py --arg=--profile --arg raft     | test --binary ./node.py --arg=--profile --arg raft
             test --node sh                                       | test --binary sh
             tune --lose cut --etcd-binary 3.5                    | tune --leader-fault partition --binary 3.5
-            help bench engine                                    | bench engine --help
+            help nightly merge                                   | nightly merge --help
             maelstrom test --bin x --nemesis kill --time-limit 5 | maelstrom test --bin x --nemesis kill --time-limit 5
             """)
     void passesOnlyCurrentSpellingsToCommands(String commandLine, String expected) {

@@ -11,6 +11,7 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import java.io.IOException;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error or a malformed file, 70 harness error.",
             "With several files, the worst result determines the exit code; invalid is the worst."
         })
+@HelpPosition(30)
 public final class CheckCommand extends Subcommand {
     @Parameters(
             paramLabel = "PATH",

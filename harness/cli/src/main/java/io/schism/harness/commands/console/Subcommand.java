@@ -9,6 +9,9 @@ import picocli.CommandLine.Spec;
 /**
  * Base class of all commands: provides {@code --help} and the output writers. {@link #call} returns the numeric value
  * of an {@link ExitCode}.
+ *
+ * <p>A module adds a command by listing a public subclass, annotated with {@link Command} and {@link HelpPosition}, in
+ * {@code META-INF/services/io.schism.harness.commands.console.Subcommand}.
  */
 @Command(mixinStandardHelpOptions = true, usageHelpWidth = 110)
 public abstract class Subcommand implements Callable<Integer> {

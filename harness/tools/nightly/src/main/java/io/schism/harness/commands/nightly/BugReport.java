@@ -1,8 +1,9 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.nightly;
 
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.bugs.KnownBug.Measured;
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
@@ -95,7 +96,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
             command.addAll(List.of("--seed", Integer.toString(seed), "--runs", runs.toString(), "--json"));
             StringWriter out = new StringWriter();
             StringWriter err = new StringWriter();
-            CommandLine line = Main.commandLine();
+            CommandLine line = Main.commandLineFor(command);
             line.setOut(new PrintWriter(out));
             line.setErr(new PrintWriter(err));
             long start = System.nanoTime();

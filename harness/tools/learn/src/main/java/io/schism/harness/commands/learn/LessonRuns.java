@@ -1,5 +1,6 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.learn;
 
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.ProgressLine;
 import io.schism.harness.commands.console.Terminal;
@@ -15,7 +16,6 @@ import io.schism.harness.run.RunProgress;
 import io.schism.harness.run.TestRun;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -42,9 +42,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
         RunOptions options = new RunOptions();
         List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
-        new CommandLine(options)
-                .registerConverter(Duration.class, new Main.DurationConverter())
-                .parseArgs(arguments.toArray(new String[0]));
+        Main.withConventions(new CommandLine(options)).parseArgs(arguments.toArray(new String[0]));
         List<String> command = new ArrayList<>(List.of("./schism", "test"));
         command.addAll(arguments);
         RunConfiguration configuration = options.commandLine(command).build();

@@ -1,6 +1,7 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.learn;
 
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.console.Wrapping;
@@ -38,7 +39,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit codes: 0 lesson completed, 2 anomaly not reproduced, 64 usage error, 70 stopped or could not run."
         })
-final class LearnCommand extends Subcommand {
+@HelpPosition(60)
+public final class LearnCommand extends Subcommand {
     static final int WIDTH = 96;
 
     @Parameters(paramLabel = "LESSON", arity = "0..1", description = "The number of a lesson.")

@@ -1,7 +1,9 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.nightly;
 
 import io.schism.harness.campaign.Campaign;
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -37,7 +39,8 @@ import picocli.CommandLine.ParentCommand;
             "Exit codes: 0 valid, 1 invalid, 2 unknown (a run was inconclusive, the canary bug was not "
                     + "detected, or part of the matrix was not tested)."
         })
-final class NightlyCommand extends Subcommand {
+@HelpPosition(80)
+public final class NightlyCommand extends Subcommand {
     private static final Pattern SHARD = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
     private static final Pattern SIZE = Pattern.compile("(\\d+)(MB|GB|TB)");
 

@@ -1,4 +1,4 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.nightly;
 
 import io.schism.harness.campaign.MergedCampaign;
 import io.schism.harness.commands.console.Subcommand;

@@ -1,7 +1,9 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.nightly;
 
 import io.schism.harness.campaign.Shrink;
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -28,7 +30,8 @@ import picocli.CommandLine.ParentCommand;
                     + " again to resume an interrupted search."
         },
         footer = {"", "Exit codes: 0 shrunk, 2 not reproduced or interrupted, 64 usage error, 70 harness error."})
-final class ShrinkCommand extends Subcommand {
+@HelpPosition(90)
+public final class ShrinkCommand extends Subcommand {
     @Parameters(paramLabel = "RUN", description = "Directory or report.html of an invalid run.")
     private Path run = Path.of("");
 

@@ -2,6 +2,7 @@ package io.schism.harness.commands.simulate;
 
 import io.schism.checkers.Formats;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.simulation.ClusterModel;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Option;
             "  --fault '2s pause n2 for 400ms'         --fault '2s partition n1,n2 to n3' (one-way)",
             "The result is simulated, not measured. docs/how-to/simulate-elections.md describes its accuracy."
         })
+@HelpPosition(40)
 public final class SimulateCommand extends Subcommand {
     /** The Raft implementation to simulate. */
     enum Implementation {

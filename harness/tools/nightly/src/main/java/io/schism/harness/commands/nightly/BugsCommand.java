@@ -1,10 +1,11 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.nightly;
 
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -40,7 +41,8 @@ import picocli.CommandLine.Parameters;
             "For a bug that has never been reproduced, either result counts as expected.",
             "Ctrl-C stops the command and discards the current run."
         })
-final class BugsCommand extends Subcommand {
+@HelpPosition(100)
+public final class BugsCommand extends Subcommand {
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Bugs to reproduce (default: all).")
     private List<String> names = List.of();
 
@@ -140,7 +142,7 @@ final class BugsCommand extends Subcommand {
         }
     }
 
-    static Optional<String> refusal(KnownBug bug, String found) {
+    public static Optional<String> refusal(KnownBug bug, String found) {
         return bug.etcd().contains(found)
                 ? Optional.empty()
                 : Optional.of(bug.name() + " needs etcd " + String.join(" or ", bug.etcd())

@@ -3,6 +3,7 @@ package io.schism.harness.commands.tune;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Option;
             "  ./schism tune --check session-timeout=5s --pause 3s --budget 90s",
             "Exit codes: 0 valid setting, 1 invalid setting, 2 unknown. See docs/how-to/tune-timeouts.md."
         })
+@HelpPosition(50)
 public final class TuneCommand extends Subcommand {
     /** The name of the result file. A search writes this file last, so its presence marks the search as finished. */
     static final String RESULT = "tune.json";

@@ -1,6 +1,6 @@
-package io.schism.harness.commands;
+package io.schism.harness.bench;
 
-import io.schism.harness.bench.EngineBenchmark;
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -12,21 +12,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism bench}: measures throughput. Runs {@code bench systems} if no subcommand is given. */
+/** The entry point of {@code scripts/bench}: measures throughput. Runs {@code systems} if no subcommand is given. */
 @Command(
-        name = "bench",
+        name = "scripts/bench",
         description = "Measure the throughput of systems (the default) or of the engine alone.",
         subcommands = {SystemBenchmarkCommand.class, BenchCommand.EngineCommand.class})
-final class BenchCommand extends Subcommand {
+public final class BenchCommand extends Subcommand {
+    public static void main(String[] arguments) {
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        return Main.withConventions(new CommandLine(new BenchCommand()));
+    }
+
     @Override
     public Integer call() {
         return Objects.requireNonNull(spec.subcommands().get("systems")).execute();
     }
 
-    /** {@code schism bench engine}: throughput and latency of the engine with a client that does nothing. */
+    /** Measures the throughput and latency of the engine with a client that does nothing. */
     @Command(
             name = "engine",
             sortOptions = false,

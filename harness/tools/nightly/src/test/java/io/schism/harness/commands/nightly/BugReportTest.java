@@ -1,4 +1,4 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.nightly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

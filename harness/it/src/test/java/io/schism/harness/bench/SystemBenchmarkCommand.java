@@ -1,9 +1,6 @@
-package io.schism.harness.commands;
+package io.schism.harness.bench;
 
 import io.schism.checkers.Formats;
-import io.schism.harness.bench.Etcdctl;
-import io.schism.harness.bench.RelativeSpeed;
-import io.schism.harness.bench.SystemBenchmark;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
@@ -26,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism bench systems}: measures system throughput and harness overhead. */
+/** Measures system throughput and harness overhead. */
 @Command(
         name = "systems",
         sortOptions = false,
