@@ -25,7 +25,7 @@ final class SimulatedElections {
     private static final Duration RECENT_WINDOW = Duration.ofSeconds(2);
 
     private static final int MAX_LINES = 7;
-    private static final Set<Kind> DISPLAYED_KINDS = Set.of(Kind.STANDS, Kind.LEADS, Kind.STEPS_DOWN);
+    private static final Set<Kind> DISPLAYED_KINDS = Set.of(Kind.CAMPAIGNS, Kind.LEADS, Kind.STEPS_DOWN);
 
     private final List<Step> steps = new ArrayList<>();
 

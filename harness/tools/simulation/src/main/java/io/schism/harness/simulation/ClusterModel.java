@@ -1,7 +1,12 @@
 package io.schism.harness.simulation;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * The parameters of a simulated cluster. Create one with {@link #etcd}, {@link #ratis} or {@link #paper}, and adjust it
@@ -23,11 +28,13 @@ public final class ClusterModel {
      */
     private static final double RATIS_DIFFERENT_LOGS = 0.5;
 
+    private static final int SYNC_SAMPLES = 100_000;
+
     final Protocol protocol;
     final int nodes;
-    final long heartbeat;
-    final long minTimeout;
-    final long maxTimeout;
+    long heartbeat;
+    long minTimeout;
+    long maxTimeout;
     boolean preVote;
     boolean checkQuorum;
     boolean busy;
@@ -36,6 +43,12 @@ public final class ClusterModel {
     double loss;
     Delay disk = Delay.atLeast(Duration.ofNanos(500_000), Duration.ofMillis(1));
     double drift;
+
+    /** The nodes that lead at the start of successive trials. */
+    List<Integer> leaders = List.of(0);
+
+    /** The models whose timeouts individual nodes use instead of this model's. */
+    private Map<Integer, ClusterModel> nodeTimeouts = Map.of();
 
     private ClusterModel(Protocol protocol, int nodes, Duration heartbeat, Duration minTimeout, Duration maxTimeout) {
         if (nodes < 2 || nodes > MAX_NODES) {
@@ -69,6 +82,8 @@ public final class ClusterModel {
         loss = other.loss;
         disk = other.disk;
         drift = other.drift;
+        leaders = other.leaders;
+        nodeTimeouts = other.nodeTimeouts;
     }
 
     /**
@@ -148,7 +163,10 @@ public final class ClusterModel {
         return copyWith(copy -> copy.loss = fraction);
     }
 
-    /** Sets the duration of the fsync that a node needs before it votes, campaigns or acknowledges an entry. */
+    /**
+     * Sets the duration of the fsync that a node needs before it votes, campaigns or acknowledges an entry. If
+     * {@linkplain Protocol#stallsOnSync the protocol stalls on an fsync}, a slow one also delays heartbeats.
+     */
     public ClusterModel withDisk(Delay write) {
         return copyWith(copy -> copy.disk = write);
     }
@@ -157,6 +175,78 @@ public final class ClusterModel {
     public ClusterModel withDrift(double fraction) {
         checkFraction("drift", fraction);
         return copyWith(copy -> copy.drift = fraction);
+    }
+
+    /**
+     * Gives one node the heartbeat interval and election timeout of another model, as during a rollout of new timeouts.
+     *
+     * @throws IllegalArgumentException if there is no such node, or the other model simulates another protocol
+     */
+    public ClusterModel withTimeoutsOf(int node, ClusterModel other) {
+        checkNode(node);
+        if (other.protocol != protocol) {
+            throw new IllegalArgumentException("all nodes must run " + protocol.displayName());
+        }
+        Map<Integer, ClusterModel> all = new HashMap<>(nodeTimeouts);
+        all.put(node, other);
+        return copyWith(copy -> copy.nodeTimeouts = Map.copyOf(all));
+    }
+
+    /**
+     * Sets the nodes that take turns as the initial leader of a trial. The default, node 0, is representative only if
+     * all nodes and links are alike.
+     *
+     * @throws IllegalArgumentException if the list is empty or names a node that does not exist
+     */
+    public ClusterModel withLeaders(List<Integer> initialLeaders) {
+        if (initialLeaders.isEmpty()) {
+            throw new IllegalArgumentException("at least one node must be able to lead");
+        }
+        initialLeaders.forEach(this::checkNode);
+        return copyWith(copy -> copy.leaders = List.copyOf(initialLeaders));
+    }
+
+    /** Returns the Raft implementation that this model simulates. */
+    public Protocol protocol() {
+        return protocol;
+    }
+
+    /** Returns the fraction of fsyncs that take longer than the given time, estimated from a fixed sample. */
+    public double syncsLongerThan(Duration time) {
+        SplittableRandom random = new SplittableRandom(0);
+        long longer = LongStream.generate(() -> disk.sample(random))
+                .limit(SYNC_SAMPLES)
+                .filter(sync -> sync > time.toNanos())
+                .count();
+        return (double) longer / SYNC_SAMPLES;
+    }
+
+    /** Returns this model with the timeouts of the given node. */
+    ClusterModel at(int node) {
+        ClusterModel own = nodeTimeouts.get(node);
+        return own == null
+                ? this
+                : copyWith(copy -> {
+                    copy.heartbeat = own.heartbeat;
+                    copy.minTimeout = own.minTimeout;
+                    copy.maxTimeout = own.maxTimeout;
+                });
+    }
+
+    /** Returns the longest time that any node waits before it campaigns, in nanoseconds. */
+    long longestTimeout() {
+        return nodeTimeouts.values().stream().mapToLong(own -> own.maxTimeout).reduce(maxTimeout, Math::max);
+    }
+
+    /** Returns the initial leader of the trial with the given number. */
+    int leaderOfTrial(int trial) {
+        return leaders.get(trial % leaders.size());
+    }
+
+    private void checkNode(int node) {
+        if (node < 0 || node >= nodes) {
+            throw new IllegalArgumentException("node (" + node + ") must be 0 to " + (nodes - 1));
+        }
     }
 
     /** Returns the number of voting nodes. */

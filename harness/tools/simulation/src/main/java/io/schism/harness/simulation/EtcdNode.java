@@ -1,7 +1,9 @@
 package io.schism.harness.simulation;
 
+import java.util.SplittableRandom;
+
 /**
- * A member of etcd 3.4 or 3.5. It measures time in ticks of one heartbeat interval, and misses ticks while it writes to
+ * A member of etcd 3.4 or newer. It measures time in ticks of one heartbeat interval, and misses ticks while it writes to
  * disk. Any higher term resets its election timer, even if it rejects the vote. It ignores candidates while it has
  * heard from its leader within the election timeout.
  */
@@ -13,6 +15,9 @@ final class EtcdNode extends SimulatedNode {
     private int randomizedTimeout;
     private long lastCheck;
 
+    /** Samples the leader's own fsyncs. A separate source keeps a fast disk from changing the course of a seed. */
+    private SplittableRandom syncs = new SplittableRandom(0);
+
     EtcdNode(Simulation simulation, int id) {
         super(simulation, id);
         timeout = (int) (model.minTimeout / model.heartbeat);
@@ -23,6 +28,7 @@ final class EtcdNode extends SimulatedNode {
     void start() {
         super.start();
         nextTick = simulation.now() + simulation.random.nextLong(tick);
+        syncs = new SplittableRandom(nextTick);
         simulation.at(nextTick, this, true, this::tick);
     }
 
@@ -67,7 +73,7 @@ final class EtcdNode extends SimulatedNode {
     void handleVoteRequest(Message request) {
         boolean isVote = request.kind() == Message.Kind.VOTE;
         boolean newer = request.term() > term;
-        if (newer && leader != NONE && elapsed < timeout) {
+        if (newer && !request.granted() && leader != NONE && elapsed < timeout) {
             simulation.emit(Step.Kind.IGNORES, id, request.from(), request.term());
             return;
         }
@@ -86,6 +92,33 @@ final class EtcdNode extends SimulatedNode {
             elapsed = 0;
         }
         respond(request, granted);
+    }
+
+    @Override
+    boolean transfersOnShutdown() {
+        return true;
+    }
+
+    @Override
+    void onLeaderAppend() {
+        if (stall(model.disk.sample(syncs)) && stalledUntil - simulation.now() > model.minTimeout) {
+            simulation.emit(Step.Kind.SYNC_STALLS, id, id, term);
+        }
+    }
+
+    @Override
+    void onFollowerSync(long duration) {
+        stall(duration);
+    }
+
+    /** Blocks ticks and outgoing messages during an fsync. Returns false if the fsync is too short to miss a tick. */
+    private boolean stall(long duration) {
+        if (duration <= tick) {
+            return false;
+        }
+        busyUntil = Math.max(busyUntil, simulation.now() + duration);
+        stalledUntil = busyUntil;
+        return true;
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class LeaderPauses {
         SplittableRandom random = new SplittableRandom(seed);
         int elections = 0;
         for (int i = 0; i < trials; i++) {
-            elections += causesElection(model, pause, random.split()) ? 1 : 0;
+            elections += causesElection(model, model.leaderOfTrial(i), pause, random.split()) ? 1 : 0;
         }
         return (double) elections / trials;
     }
@@ -27,7 +27,7 @@ public final class LeaderPauses {
     public static Duration longestToleratedPause(ClusterModel model, int trials, long seed) {
         long step = Math.max(1, model.electionTimeout().toNanos() / 100);
         long harmless = 0;
-        long harmful = 2 * model.maxTimeout / step;
+        long harmful = 2 * model.longestTimeout() / step;
         while (harmful - harmless > 1) {
             long middle = (harmless + harmful) / 2;
             if (elections(model, Duration.ofNanos(middle * step), trials, seed) == 0) {
@@ -39,16 +39,40 @@ public final class LeaderPauses {
         return Duration.ofNanos(harmless * step);
     }
 
-    private static boolean causesElection(ClusterModel model, Duration pause, SplittableRandom random) {
+    /**
+     * Returns the distribution of the shortest leader pause that triggers an election, one sample per new term. A pause
+     * triggers one as soon as a follower increments its term, which the resumed leader can no longer prevent.
+     */
+    public static Times thresholds(ClusterModel model, int trials, long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        long[] thresholds = new long[trials];
+        for (int i = 0; i < trials; i++) {
+            boolean[] campaigned = new boolean[1];
+            Simulation simulation = new Simulation(
+                    model,
+                    random.split(),
+                    step -> campaigned[0] |= step.kind() == Step.Kind.CAMPAIGNS,
+                    model.protocol::node);
+            simulation.lead(model.leaderOfTrial(i));
+            simulation.run(simulation.warmUpTime());
+            long start = simulation.now();
+            simulation.pause(model.leaderOfTrial(i));
+            simulation.run(Duration.ofNanos(10 * model.longestTimeout()), () -> campaigned[0]);
+            thresholds[i] = simulation.now() - start;
+        }
+        return new Times(thresholds);
+    }
+
+    private static boolean causesElection(ClusterModel model, int leader, Duration pause, SplittableRandom random) {
         boolean[] elected = new boolean[1];
         Simulation simulation = new Simulation(
                 model, random, step -> elected[0] |= step.kind() == Step.Kind.LEADS, model.protocol::node);
-        simulation.lead(0);
+        simulation.lead(leader);
         simulation.run(simulation.warmUpTime());
-        simulation.pause(0);
+        simulation.pause(leader);
         simulation.run(pause, () -> elected[0]);
-        simulation.resume(0);
+        simulation.resume(leader);
         // A candidate whose votes are still in flight can win after the pause has ended.
-        return simulation.run(Duration.ofNanos(2 * model.maxTimeout), () -> elected[0]);
+        return simulation.run(Duration.ofNanos(2 * model.longestTimeout()), () -> elected[0]);
     }
 }

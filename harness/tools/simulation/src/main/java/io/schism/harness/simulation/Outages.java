@@ -36,7 +36,9 @@ public record Outages(
         /** The leader is partitioned from all other nodes. */
         PARTITION,
         /** The leader's process is paused. */
-        PAUSE
+        PAUSE,
+        /** The leader shuts down gracefully, as in a rolling restart. */
+        TERMINATE
     }
 
     /** Kills the leader of a new cluster in each trial. Deterministic for a given seed. */
@@ -54,7 +56,7 @@ public record Outages(
         int multiRoundTrials = 0;
         int givenUp = 0;
         for (int i = 0; i < trials; i++) {
-            Trial trial = new Trial(model, way, random.split());
+            Trial trial = new Trial(model, model.leaderOfTrial(i), way, random.split());
             times[0][i] = trial.detected;
             times[1][i] = trial.elected;
             times[2][i] = trial.followed;
@@ -84,17 +86,17 @@ public record Outages(
         private long followed = -1;
         private long served = -1;
 
-        private Trial(ClusterModel model, Way way, SplittableRandom random) {
+        private Trial(ClusterModel model, int leader, Way way, SplittableRandom random) {
             simulation = new Simulation(model, random, this::observe, model.protocol::node);
-            simulation.lead(0);
+            simulation.lead(leader);
             simulation.run(simulation.warmUpTime());
             failedAt = simulation.now();
-            failedLeader = simulation.leader().orElse(0);
+            failedLeader = simulation.leader().orElse(leader);
             failLeader(way);
             if (random.nextDouble() < model.differentLogs) {
                 simulation.divergeLogs(failedLeader);
             }
-            Duration limit = Duration.ofNanos(model.maxTimeout).multipliedBy(MAX_ELECTION_TIMEOUTS);
+            Duration limit = Duration.ofNanos(model.longestTimeout()).multipliedBy(MAX_ELECTION_TIMEOUTS);
             recovered = simulation.run(limit, () -> served >= 0 && followed >= 0);
             if (!recovered) {
                 detected = detected < 0 ? limit.toNanos() : detected;
@@ -107,6 +109,7 @@ public record Outages(
         private void failLeader(Way way) {
             switch (way) {
                 case KILL -> simulation.kill(failedLeader);
+                case TERMINATE -> simulation.terminate(failedLeader);
                 case PAUSE -> simulation.pause(failedLeader);
                 case PARTITION -> {
                     for (int other = 0; other < simulation.model.nodes; other++) {
@@ -125,9 +128,9 @@ public record Outages(
             }
             long time = step.nanos() - failedAt;
             switch (step.kind()) {
-                case ASKS, STANDS -> {
+                case REQUESTS_PRE_VOTES, CAMPAIGNS -> {
                     detected = detected < 0 ? time : detected;
-                    candidacies += step.kind() == Step.Kind.STANDS && elected < 0 ? 1 : 0;
+                    candidacies += step.kind() == Step.Kind.CAMPAIGNS && elected < 0 ? 1 : 0;
                 }
                 case LEADS -> elected = elected < 0 ? time : elected;
                 case FOLLOWS ->

@@ -35,6 +35,9 @@ abstract class SimulatedNode {
     boolean running;
     boolean paused;
     long busyUntil;
+
+    /** The time at which a slow fsync of the log ends. Until then, the leader sends nothing. */
+    long stalledUntil;
     /** The time at which the newest log entry becomes durable. */
     private long logWritten;
     /** The number of times the process has been killed. Events scheduled by an earlier incarnation are discarded. */
@@ -55,12 +58,15 @@ abstract class SimulatedNode {
     long commitIndex;
 
     private int commits;
+
+    /** Leader state: whether a leadership transfer is in progress, during which the leader accepts no writes. */
+    private boolean transferring;
     /** The ratio of real time to this node's clock time. */
     private final double slowness;
 
     SimulatedNode(Simulation simulation, int id) {
         this.simulation = simulation;
-        this.model = simulation.model;
+        this.model = simulation.model.at(id);
         this.id = id;
         lastResponseTime = new long[model.nodes];
         matchIndex = new long[model.nodes];
@@ -88,6 +94,17 @@ abstract class SimulatedNode {
     boolean waitsForDisk() {
         return true;
     }
+
+    /** Returns whether the node hands over its leadership before a graceful shutdown. */
+    boolean transfersOnShutdown() {
+        return false;
+    }
+
+    /** Called when the leader has appended an entry to its own log. */
+    void onLeaderAppend() {}
+
+    /** Called when a follower starts an fsync of its log that takes the given time, in nanoseconds. */
+    void onFollowerSync(long duration) {}
 
     // Process lifecycle
 
@@ -118,6 +135,7 @@ abstract class SimulatedNode {
         missed.clear();
         incarnation++;
         busyUntil = 0;
+        stalledUntil = 0;
     }
 
     // Elections
@@ -129,17 +147,24 @@ abstract class SimulatedNode {
         }
         leader = NONE;
         if (!model.preVote) {
-            campaign();
+            campaign(false);
             return;
         }
         role = Role.PRE_CANDIDATE;
         grantedVotes = 1 << id;
         rejectedVotes = 0;
-        simulation.emit(Step.Kind.ASKS, id, id, term + 1);
+        simulation.emit(Step.Kind.REQUESTS_PRE_VOTES, id, id, term + 1);
         broadcast(Kind.PRE_VOTE, term + 1);
     }
 
-    private void campaign() {
+    /** Asks the target to campaign at once, without a pre-vote and despite the voters' live leader. */
+    final void transferTo(int target) {
+        simulation.emit(Step.Kind.TRANSFERS, id, target, term);
+        transferring = true;
+        sendWhenDurable(new Message(Kind.TIMEOUT_NOW, id, target, term, false, lastTerm, lastIndex));
+    }
+
+    private void campaign(boolean transfer) {
         role = Role.CANDIDATE;
         leader = NONE;
         term++;
@@ -147,15 +172,19 @@ abstract class SimulatedNode {
         unsaved = true;
         grantedVotes = 1 << id;
         rejectedVotes = 0;
-        simulation.emit(Step.Kind.STANDS, id, id, term);
+        simulation.emit(Step.Kind.CAMPAIGNS, id, id, term);
         restartTimer();
-        broadcast(Kind.VOTE, term);
+        broadcast(Kind.VOTE, term, transfer);
     }
 
     private void broadcast(Kind kind, long forTerm) {
+        broadcast(kind, forTerm, false);
+    }
+
+    private void broadcast(Kind kind, long forTerm, boolean transfer) {
         for (int other = 0; other < model.nodes; other++) {
             if (other != id) {
-                sendWhenDurable(new Message(kind, id, other, forTerm, false, lastTerm, lastIndex));
+                sendWhenDurable(new Message(kind, id, other, forTerm, transfer, lastTerm, lastIndex));
             }
         }
     }
@@ -167,6 +196,11 @@ abstract class SimulatedNode {
             case VOTE_RESPONSE -> countVote(message, Role.CANDIDATE, term);
             case APPEND -> append(message);
             case APPEND_RESPONSE -> handleAppendResponse(message);
+            case TIMEOUT_NOW -> {
+                if (message.term() == term && role == Role.FOLLOWER) {
+                    campaign(true);
+                }
+            }
         }
     }
 
@@ -185,7 +219,7 @@ abstract class SimulatedNode {
         }
         if (Integer.bitCount(grantedVotes) >= model.majority()) {
             if (expectedRole == Role.PRE_CANDIDATE) {
-                campaign();
+                campaign(false);
             } else {
                 lead();
             }
@@ -205,7 +239,7 @@ abstract class SimulatedNode {
 
     final void respond(Message request, boolean granted) {
         boolean isVote = request.kind() == Kind.VOTE;
-        Step.Kind step = !granted ? Step.Kind.REFUSES : isVote ? Step.Kind.VOTES : Step.Kind.WOULD_VOTE;
+        Step.Kind step = !granted ? Step.Kind.REJECTS : isVote ? Step.Kind.VOTES : Step.Kind.GRANTS_PRE_VOTE;
         simulation.emit(step, id, request.from(), request.term());
         if (isVote && granted) {
             votedFor = request.from();
@@ -239,6 +273,7 @@ abstract class SimulatedNode {
         Arrays.fill(lastResponseTime, simulation.now());
         Arrays.fill(matchIndex, 0);
         commits = 0;
+        transferring = false;
         commitIndex = lastIndex;
         restartTimer();
         write();
@@ -249,12 +284,17 @@ abstract class SimulatedNode {
     private void write() {
         lastIndex++;
         lastTerm = term;
-        broadcast(Kind.APPEND, term);
+        broadcast(Kind.APPEND, term); // entries are replicated in parallel with the leader's own fsync
+        onLeaderAppend();
     }
 
     /** Schedules the next heartbeat. Under client load, writes replace heartbeats and are sent more often. */
     private void scheduleHeartbeat(long ledTerm) {
         simulation.at(simulation.now() + toRealTime(model.timeBetweenMessages()), this, waitsForDisk(), () -> {
+            if (stalledUntil > simulation.now()) {
+                scheduleHeartbeat(ledTerm);
+                return;
+            }
             if (role != Role.LEADER || term != ledTerm) {
                 return;
             }
@@ -262,7 +302,7 @@ abstract class SimulatedNode {
                 follow(term, NONE);
                 return;
             }
-            if (model.busy && commits > 0) {
+            if (model.busy && commits > 0 && !transferring) {
                 write();
             } else {
                 broadcast(Kind.APPEND, term);
@@ -300,7 +340,9 @@ abstract class SimulatedNode {
             lastTerm = entries.lastTerm();
             lastIndex = entries.lastIndex();
             // Entries are written in batches and in the background, so they delay only the acknowledgement.
-            logWritten = Math.max(logWritten, simulation.now() + model.disk.sample(simulation.random));
+            long sync = model.disk.sample(simulation.random);
+            logWritten = Math.max(logWritten, simulation.now() + sync);
+            onFollowerSync(sync);
         }
         if (logWritten > simulation.now()) {
             simulation.at(logWritten, this, false, () -> sendWhenDurable(ack));

@@ -129,6 +129,21 @@ public final class Simulation {
         }
     }
 
+    /**
+     * Shuts the node down gracefully, as SIGTERM does. An etcd leader first transfers its leadership, so this call may
+     * advance virtual time, by one election timeout at most.
+     */
+    public void terminate(int node) {
+        SimulatedNode leaving = nodes[node];
+        if (leaving.running && leaving.role == SimulatedNode.Role.LEADER && leaving.transfersOnShutdown()) {
+            leaving.transferTo((node + 1 + random.nextInt(nodes.length - 1)) % nodes.length);
+            run(
+                    Duration.ofNanos(leaving.model.minTimeout),
+                    () -> leaving.leader != node && leaving.leader != SimulatedNode.NONE);
+        }
+        kill(node);
+    }
+
     /** Restarts a killed node. */
     public void start(int node) {
         if (!nodes[node].running) {
@@ -187,7 +202,7 @@ public final class Simulation {
      * heartbeats.
      */
     Duration warmUpTime() {
-        long beat = model.timeBetweenMessages();
+        long beat = nodes[leader().orElse(0)].model.timeBetweenMessages();
         return Duration.ofNanos((model.loss == 0 ? beat : 5 * Delay.RETRANSMIT_TIMEOUT_NANOS) + random.nextLong(beat));
     }
 

@@ -16,17 +16,19 @@ public record Step(long nanos, Kind kind, int node, int other, long term) {
      * term.
      */
     public enum Kind {
-        ASKS("%1$s times out and requests pre-votes for term %3$d"),
-        STANDS("%1$s becomes a candidate in term %3$d"),
-        WOULD_VOTE("%1$s grants a pre-vote to %2$s for term %3$d"),
+        REQUESTS_PRE_VOTES("%1$s times out and requests pre-votes for term %3$d"),
+        CAMPAIGNS("%1$s becomes a candidate in term %3$d"),
+        GRANTS_PRE_VOTE("%1$s grants a pre-vote to %2$s for term %3$d"),
         VOTES("%1$s votes for %2$s in term %3$d"),
-        REFUSES("%1$s rejects the vote request of %2$s in term %3$d"),
+        REJECTS("%1$s rejects the vote request of %2$s in term %3$d"),
         IGNORES("%1$s ignores %2$s: it recently heard from a leader"),
         LEADS("%1$s is elected leader of term %3$d"),
         FOLLOWS("%1$s follows %2$s in term %3$d"),
         SERVES("%1$s commits a client write: the cluster is available again"),
         WRITES("%1$s commits another write"),
         STEPS_DOWN("%1$s steps down as leader of term %3$d"),
+        TRANSFERS("%1$s transfers its leadership to %2$s"),
+        SYNC_STALLS("%1$s sends no heartbeats while it waits for a slow fsync"),
         KILLED("%1$s is killed"),
         STARTED("%1$s is restarted"),
         PAUSED("%1$s is paused"),
@@ -42,7 +44,7 @@ public record Step(long nanos, Kind kind, int node, int other, long term) {
 
         /** Returns the stable id used in {@code simulate --json} and in the keys of lesson texts. */
         public String id() {
-            return this == HEALED ? "mended" : name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

@@ -12,6 +12,11 @@ public final class Times {
         Arrays.sort(sorted);
     }
 
+    /** Returns all samples in seconds, in ascending order. */
+    double[] seconds() {
+        return Arrays.stream(sorted).mapToDouble(nanos -> nanos / 1e9).toArray();
+    }
+
     /** Returns the median. */
     public Duration median() {
         return percentile(50);

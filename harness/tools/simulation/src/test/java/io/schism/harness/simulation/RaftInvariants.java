@@ -51,16 +51,16 @@ final class RaftInvariants implements Consumer<Step> {
                 watched.forEach(simulation -> checkLeaderCompleteness(simulation.node(step.node()), step));
             }
             case SERVES -> watched.forEach(simulation -> recordAcknowledged(simulation.node(step.node())));
-            case STANDS -> vote(step, step.node());
+            case CAMPAIGNS -> vote(step, step.node());
             case VOTES -> vote(step, step.other());
             default -> {
                 // Only the term check below applies.
             }
         }
-        if (step.kind() != Step.Kind.ASKS
-                && step.kind() != Step.Kind.WOULD_VOTE
+        if (step.kind() != Step.Kind.REQUESTS_PRE_VOTES
+                && step.kind() != Step.Kind.GRANTS_PRE_VOTE
                 && step.kind() != Step.Kind.IGNORES
-                && step.kind() != Step.Kind.REFUSES) {
+                && step.kind() != Step.Kind.REJECTS) {
             Long before = terms.put(step.node(), step.term());
             if (before != null && before > step.term()) {
                 violations.add("a term decreased: " + step.text());

@@ -14,6 +14,7 @@ import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
 import io.schism.harness.system.TestedSystem;
 import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.DiskControl;
@@ -223,6 +224,18 @@ final class RealCluster implements AutoCloseable {
             case KILL -> {
                 environment.processes().kill(leader);
                 yield () -> environment.processes().start(leader);
+            }
+            case TERMINATE -> {
+                // The node exits some time after it has handed over, so writes must be timed in the meantime.
+                Thread stopping = DaemonThread.of(
+                        "stop " + leader, () -> environment.processes().terminate(leader));
+                stopping.start();
+                yield () -> {
+                    while (stopping.isAlive()) {
+                        sleep(Duration.ofMillis(POLL_INTERVAL_MS));
+                    }
+                    environment.processes().start(leader);
+                };
             }
             case PAUSE -> {
                 environment.processes().pause(leader);

@@ -142,7 +142,7 @@ final class ElectionSteps {
             object.put("other", name(step.other()));
         }
         object.put("term", step.term());
-        object.put("words", line.description);
+        object.put("description", line.description);
         return object;
     }
 
@@ -213,7 +213,9 @@ final class ElectionSteps {
             if (step == null || role == null) {
                 continue;
             }
-            long term = step.kind() == Step.Kind.ASKS ? current.term() : step.term(); // pre-vote keeps the term
+            long term = step.kind() == Step.Kind.REQUESTS_PRE_VOTES
+                    ? current.term()
+                    : step.term(); // pre-vote keeps the term
             if (role != current.role() || term != current.term()) {
                 spans.add(new Span(current.from(), current.from(), line.nanos, current.role(), current.term()));
                 current = new Span(line.nanos, line.nanos, end.toNanos(), role, term);
@@ -226,7 +228,7 @@ final class ElectionSteps {
     private static @Nullable Role role(Step step) {
         return switch (step.kind()) {
             case LEADS -> Role.LEADER;
-            case ASKS, STANDS -> Role.CANDIDATE;
+            case REQUESTS_PRE_VOTES, CAMPAIGNS -> Role.CANDIDATE;
             case VOTES, FOLLOWS, STEPS_DOWN, STARTED -> Role.FOLLOWER;
             default -> null;
         };

@@ -360,6 +360,7 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
                 switch (way) {
                     case KILL -> "The leader was killed.";
                     case PARTITION -> "The leader was isolated from all nodes and clients.";
+                    case TERMINATE -> "The leader was stopped with SIGTERM.";
                     case PAUSE -> "The leader's process was paused.";
                 };
         Model model = new Model(
