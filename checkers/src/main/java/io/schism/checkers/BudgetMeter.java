@@ -1,5 +1,6 @@
 package io.schism.checkers;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -28,13 +29,18 @@ public final class BudgetMeter {
 
     /** Creates a meter whose time limit starts now. */
     public static BudgetMeter start(Budget budget) {
+        return start(budget, Duration.ZERO);
+    }
+
+    /** Creates a meter for a check that continues now, and has already used some of its time. */
+    public static BudgetMeter start(Budget budget, Duration spent) {
         String message =
                 "the check exceeded its time limit of " + budget.time().toMillis() + " ms; increase the time budget";
         long now = System.nanoTime();
         long nanos = budget.time().toSeconds() > Long.MAX_VALUE / 2_000_000_000L
                 ? Long.MAX_VALUE / 2
                 : budget.time().toNanos();
-        return new BudgetMeter(now + nanos, message, budget.bytes(), Long.MAX_VALUE);
+        return new BudgetMeter(now + nanos - spent.toNanos(), message, budget.bytes(), Long.MAX_VALUE);
     }
 
     /** Returns a new meter with the same memory limit and the given fraction of the remaining time. */

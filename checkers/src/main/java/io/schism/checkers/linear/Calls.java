@@ -70,7 +70,7 @@ final class Calls {
             int pair = history.pairOf(index);
             boolean completed = pair != History.NONE && history.get(pair).type() == Operation.Type.OK;
             Action parsedAction = toAction(invocation, completed ? history.get(pair) : null, model, nullRead);
-            if (parsedAction == null || (!completed && parsedAction.effect() == Effect.READS)) {
+            if (parsedAction == null) {
                 continue;
             }
             Integer number = actionIds.putIfAbsent(parsedAction, actions.size());
@@ -87,16 +87,23 @@ final class Calls {
                 actions, Arrays.copyOf(action, size), Arrays.copyOf(invoked, size), Arrays.copyOf(returned, size));
     }
 
-    private static @Nullable Action toAction(
+    /**
+     * Returns the action of a call, or null if the call is irrelevant.
+     *
+     * @param completion the {@code ok} completion, or null if the call is indeterminate
+     * @throws NotInModelException if the model does not support the call
+     */
+    static @Nullable Action toAction(
             Operation invocation, @Nullable Operation completion, Model model, NullRead nullRead) {
         try {
-            return model.toAction(new Call(
+            Action action = model.toAction(new Call(
                     invocation.process(),
                     invocation.f(),
                     invocation.value(),
                     completion == null ? null : completion.value(),
                     completion != null,
                     nullRead));
+            return action != null && completion == null && action.effect() == Effect.READS ? null : action;
         } catch (NotInModelException e) {
             throw new NotInModelException("operation " + invocation.index() + ": " + e.getMessage());
         }

@@ -3,6 +3,9 @@ package io.schism.checkers.linear;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The bit layout of one configuration of the linearizability {@link Search} in an array of longs. Immutable.
@@ -15,7 +18,8 @@ import java.util.Arrays;
  *   <li>one bit for each pending {@link Effect#READS} call, set once it has taken effect;
  *   <li>two bits for each pending {@link Effect#OVERWRITES} call: <em>used</em> if it has taken effect, and
  *       <em>free</em> if it may have taken effect unobserved (see {@link Search});
- *   <li>one counter for each distinct action of the indeterminate calls: how many of them have taken effect.
+ *   <li>one counter for each distinct action of the indeterminate calls: how many of them have taken effect;
+ *   <li>if there are such counters, their weighted sum.
  * </ul>
  *
  * <p>After a call returns, its bit slot is reused by another call with the same kind of effect.
@@ -49,12 +53,20 @@ final class ConfigurationLayout {
     final long[] guards;
 
     /** The word that holds each action's counter, or -1 if no indeterminate call has that action. */
-    final int[] countWord;
+    private final int[] countWord;
 
-    final int[] countShift;
-    final int[] countWidth;
+    private final int[] countShift;
+    private final int[] countWidth;
 
-    ConfigurationLayout(Calls calls, int[] events) {
+    /** The word that holds the weighted sum of the counters, if there are any. */
+    private final int cost;
+
+    private final Calls calls;
+    private final boolean greedy;
+
+    ConfigurationLayout(Calls calls, int[] events, boolean greedy) {
+        this.calls = calls;
+        this.greedy = greedy;
         slot = new int[calls.size()];
         int[] slotCounts = slots(calls, events);
         changes = 1;
@@ -93,7 +105,74 @@ final class ConfigurationLayout {
             masks[word] |= 1L << (bit - 1);
         }
         guards = Arrays.copyOf(masks, bit == 0 ? 0 : word + 1);
-        words = counts + guards.length;
+        cost = counts + guards.length;
+        words = guards.length == 0 ? cost : cost + 1;
+    }
+
+    /** Records in a configuration that one more indeterminate call with this action has taken effect. */
+    void spend(long[] configuration, int action, boolean overwrites) {
+        configuration[countWord[action]] += 1L << countShift[action];
+        // An overwrite is legal in every state, so it is more likely to be needed later than another call.
+        configuration[cost] += overwrites ? 3 : 1;
+    }
+
+    /** Returns how many indeterminate calls with this action have taken effect in the configuration at the offset. */
+    long spent(long[] configurations, int offset, int action) {
+        return (configurations[offset + countWord[action]] >>> countShift[action]) & ((1L << countWidth[action]) - 1);
+    }
+
+    /**
+     * Returns the word that holds the bit of an {@code ok} call with this effect. For an overwrite, {@code unseen}
+     * selects its "free" bit instead of its "used" bit.
+     */
+    int wordOf(int call, Effect effect, boolean unseen) {
+        int word = slot[call] >> 6;
+        return switch (effect) {
+            case READS -> reads + word;
+            case CHANGES -> changes + word;
+            case OVERWRITES -> (unseen ? free : used) + word;
+        };
+    }
+
+    /** Converts a configuration whose bits are call numbers to this layout. */
+    long[] encode(Frontier.Configuration configuration, int state) {
+        long[] encoded = new long[words];
+        encoded[0] = state;
+        BitSet applied = configuration.applied();
+        for (int call = applied.nextSetBit(0); call >= 0; call = applied.nextSetBit(call + 1)) {
+            Effect effect = calls.actionOf(call).effect();
+            if (calls.ok(call)) {
+                encoded[wordOf(call, effect, false)] |= 1L << slot[call];
+            } else {
+                spend(encoded, calls.action(call), effect == Effect.OVERWRITES);
+            }
+        }
+        BitSet unseen = configuration.free();
+        for (int call = unseen.nextSetBit(0); call >= 0; call = unseen.nextSetBit(call + 1)) {
+            encoded[wordOf(call, Effect.OVERWRITES, true)] |= 1L << slot[call];
+        }
+        return encoded;
+    }
+
+    /** Reverses {@link #encode} for the configuration at the offset, given the calls that are pending in it. */
+    Frontier.Configuration decode(long[] configurations, int offset, Object state, BitSet pending) {
+        BitSet applied = new BitSet();
+        BitSet unseen = new BitSet();
+        Map<Integer, Integer> equalCalls = new HashMap<>();
+        for (int call = pending.nextSetBit(0); call >= 0; call = pending.nextSetBit(call + 1)) {
+            int action = calls.action(call);
+            if (!calls.ok(call)) {
+                applied.set(call, equalCalls.merge(action, 1, Integer::sum) <= spent(configurations, offset, action));
+                continue;
+            }
+            Effect effect = calls.actionOf(call).effect();
+            long bit = 1L << slot[call];
+            applied.set(call, (configurations[offset + wordOf(call, effect, false)] & bit) != 0);
+            unseen.set(
+                    call,
+                    effect == Effect.OVERWRITES && (configurations[offset + wordOf(call, effect, true)] & bit) != 0);
+        }
+        return new Frontier.Configuration(state, applied, unseen);
     }
 
     private static int wordsFor(int bits) {
@@ -135,6 +214,9 @@ final class ConfigurationLayout {
      * (in {@code other} at offset {@code b}). This holds if A and B have the same state and CHANGES bits, A has applied
      * every read that B has, each overwrite in A is either free or as in B, and A has applied no more indeterminate
      * calls of any action than B.
+     *
+     * <p>A greedy layout compares only the weighted sums of the indeterminate calls. That avoids a configuration for
+     * every way of choosing among them, but can lose linearizations: a greedy search proves only that calls are valid.
      */
     boolean covers(long[] one, int a, long[] other, int b) {
         for (int i = 0; i < reads; i++) {
@@ -153,6 +235,9 @@ final class ConfigurationLayout {
             if (((one[a + i] ^ other[b + i]) & notFree) != 0 || (other[b + i + span] & notFree) != 0) {
                 return false;
             }
+        }
+        if (greedy && guards.length > 0) {
+            return one[a + cost] <= other[b + cost];
         }
         for (int i = 0; i < guards.length; i++) {
             long guard = guards[i];

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class EvidenceBuilder {
+    private static final String TITLE = "nonlinearizable";
     private static final int MAX_PATHS = 8;
     private static final int MAX_LISTED = 4;
     private static final int MAX_LINES = 60;
@@ -93,7 +94,34 @@ final class EvidenceBuilder {
         String message = reason.anomaly() + ": " + formatter().failingCall(calls.invoked(target)) + ", but "
                 + reasonClause(target, reason, counterexample, states);
         List<Operation> operations = operations(calls, reason.context());
-        return new Evidence("nonlinearizable", message, explanation(operations, message), operations, details, null);
+        String heading =
+                "These operations have no order that respects real time and is legal for model " + model.name();
+        return new Evidence(TITLE, message, explanation(operations, message, heading), operations, details, null);
+    }
+
+    /**
+     * Builds evidence from the last operations on a key, which end with the illegal completion. They are not minimal,
+     * and need not be invalid on their own. The details are {@code key}, {@code model}, {@code failing} and
+     * {@code failingInvocation}.
+     */
+    Evidence ofExcerpt() {
+        int failing = history.size() - 1;
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        details.put("key", key);
+        details.put("model", model.name());
+        details.put("failing", history.get(failing).index());
+        details.put("failingInvocation", history.get(history.pairOf(failing)).index());
+        String message = ViolationReason.NOT_LINEARIZABLE + ": " + formatter().failingCall(history.pairOf(failing))
+                + ", but no order of the operations up to that point allows this";
+        String heading = "The key's whole history could not be searched for a minimal counterexample."
+                + " These are its last operations";
+        return new Evidence(
+                TITLE,
+                message,
+                explanation(history.operations(), message, heading),
+                history.operations(),
+                details,
+                null);
     }
 
     private ViolationReason.CallFormatter formatter() {
@@ -153,11 +181,8 @@ final class EvidenceBuilder {
                 + " completed in the meantime";
     }
 
-    private String explanation(List<Operation> operations, String message) {
-        StringBuilder text = new StringBuilder(message).append(".\n");
-        text.append("These operations have no order that respects real time and is legal for model ")
-                .append(model.name())
-                .append(":\n");
+    private static String explanation(List<Operation> operations, String message, String heading) {
+        StringBuilder text = new StringBuilder(message + ".\n" + heading + ":\n");
         for (Operation operation : operations.subList(0, Math.min(MAX_LINES, operations.size()))) {
             text.append(String.format(
                     "  %6d  process %-4d %-6s %s %s%n",

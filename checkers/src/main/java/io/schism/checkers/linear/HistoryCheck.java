@@ -9,23 +9,21 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Model;
-import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** One linearizability check of one history. Checks the keys in parallel and merges their results. */
+/**
+ * Checks whole keys of a history that is in memory, and explains their violations. {@link #check} is thread-safe.
+ */
 final class HistoryCheck {
-    private static final int MAX_LISTED_KEYS = 16;
     private static final long STEPS_TO_CONFIRM = 5_000;
 
     /** The fraction of the remaining time that building evidence may use. The verdict is already known by then. */
@@ -33,169 +31,76 @@ final class HistoryCheck {
 
     private static final double FIRST_VIOLATION_TIME_FRACTION = 0.1;
 
-    /** The outcome for one key: a search result, or the reason why the key is undecided. */
-    private record KeyResult(
-            @Nullable Calls calls, @Nullable SearchResult result, String unknown) {}
+    /** The result for all calls on one key. */
+    record KeyResult(@Nullable Object key, Calls calls, SearchResult result) {}
 
     private final String checker;
     private final History history;
     private final Model model;
     private final Object initial;
     private final NullRead nullRead;
-    private final BudgetMeter meter;
     private final FirstFailure firstFailure;
+    private final Map<@Nullable Object, Keys.Part> parts = new HashMap<>();
+    private final Map<@Nullable Object, Long> invocations = new HashMap<>();
 
-    HistoryCheck(String checker, History history, Model model, Object initial, NullRead nullRead, BudgetMeter meter) {
+    HistoryCheck(String checker, History history, Model model, Object initial, NullRead nullRead) {
         this.checker = checker;
         this.history = history;
         this.model = model;
         this.initial = initial;
         this.nullRead = nullRead;
-        this.meter = meter;
         this.firstFailure = new FirstFailure(history, model, initial, nullRead);
-    }
-
-    CheckResult check(int threads) {
-        List<Keys.Part> parts = Keys.of(history);
-        CheckResult result = merge(parts, checkAll(parts, threads));
-        return result.verdict() == Verdict.VALID && noneSucceeded()
-                ? CheckResult.of(
-                        checker, Verdict.UNKNOWN, "no operation succeeded, so nothing was checked", result.details())
-                : result;
-    }
-
-    private boolean noneSucceeded() {
-        return history.operations().stream()
-                .noneMatch(operation -> operation.ofClient() && operation.type() == Operation.Type.OK);
-    }
-
-    private AtomicReferenceArray<KeyResult> checkAll(List<Keys.Part> parts, int threads) {
-        AtomicReferenceArray<KeyResult> checked = new AtomicReferenceArray<>(parts.size());
-        List<Integer> order = new ArrayList<>();
-        for (int i = 0; i < parts.size(); i++) {
-            order.add(i);
-        }
-        // Start with the largest keys, so that no thread is still working on one after the others have finished.
-        order.sort(Comparator.comparingInt(i -> -parts.get(i).count));
-        AtomicInteger next = new AtomicInteger();
-        Runnable work = () -> {
-            for (int i = next.getAndIncrement(); i < order.size(); i = next.getAndIncrement()) {
-                checked.set(order.get(i), checkOne(parts.get(order.get(i))));
-            }
-        };
-        List<Thread> workers = new ArrayList<>();
-        for (int i = 1; i < Math.min(threads, parts.size()); i++) {
-            Thread worker = new Thread(work, "linearizable-" + i);
-            worker.setDaemon(true);
-            worker.start();
-            workers.add(worker);
-        }
-        work.run();
-        for (Thread worker : workers) {
-            join(worker);
-        }
-        return checked;
-    }
-
-    /** Waits for a worker, which enforces the budget itself. An interrupt is forwarded to the worker to stop it. */
-    private static void join(Thread worker) {
-        boolean interrupted = Thread.currentThread().isInterrupted();
-        if (interrupted) {
-            worker.interrupt();
-        }
-        while (true) {
-            try {
-                worker.join();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-                worker.interrupt();
+        Keys.of(history).forEach(part -> parts.put(part.key, part));
+        for (Operation operation : history.operations()) {
+            if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
+                invocations.merge(operation.key(), 1L, Long::sum);
             }
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
-    private KeyResult checkOne(Keys.Part part) {
-        Calls calls = null;
-        try {
-            meter.checkTime();
-            calls = Calls.of(history, part.indexes, part.count, model, nullRead);
-            return new KeyResult(calls, checkKey(calls, initial, meter), "");
-        } catch (BudgetExceededException | NotInModelException e) {
-            return new KeyResult(calls, null, String.valueOf(e.getMessage()));
-        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // Models can be user code. An exception leaves this key undecided without affecting the other keys.
-            return new KeyResult(calls, null, "the check failed: " + e);
-        }
+    /** Returns whether the history has the expected number of invocations on the key, so that none is missing. */
+    boolean covers(@Nullable Object key, long expected) {
+        return invocations.getOrDefault(key, 0L) == expected;
     }
 
-    private CheckResult merge(List<Keys.Part> parts, AtomicReferenceArray<KeyResult> checked) {
-        List<@Nullable Object> invalid = new ArrayList<>();
-        List<@Nullable Object> unknown = new ArrayList<>();
-        List<KeyResult> invalidResults = new ArrayList<>();
-        int shown = -1;
-        int firstUnknown = -1;
-        long operations = 0;
-        long configurations = 0;
-        for (int i = 0; i < parts.size(); i++) {
-            KeyResult keyResult = checked.get(i);
-            operations += keyResult.calls == null ? 0 : keyResult.calls.size();
-            if (keyResult.result == null) {
-                firstUnknown = firstUnknown < 0 ? i : firstUnknown;
-                unknown.add(parts.get(i).key);
-                continue;
-            }
-            configurations += keyResult.result.configurations();
-            if (keyResult.result.isInvalid()) {
-                boolean shorter = shown < 0 || length(keyResult) < length(checked.get(shown));
-                shown = shorter ? i : shown;
-                invalid.add(parts.get(i).key);
-                invalidResults.add(keyResult);
-            }
-        }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("model", model.name());
-        details.put("operations", operations);
-        details.put("keys", (long) parts.size());
-        details.put("configurations", configurations);
-        if (!invalid.isEmpty()) {
-            details.put("invalidKeyCount", (long) invalid.size());
-            details.put("invalidKeys", first(invalid));
-        }
-        if (!unknown.isEmpty()) {
-            details.put("unknownKeyCount", (long) unknown.size());
-            details.put("unknownKeys", first(unknown));
-        }
-        if (shown >= 0) {
-            invalidResults.remove(checked.get(shown));
-            return invalid(parts.get(shown), checked.get(shown), invalidResults, details);
-        }
-        if (firstUnknown >= 0) {
-            String where = parts.size() == 1 ? "" : "key " + parts.get(firstUnknown).key + ": ";
-            return CheckResult.of(checker, Verdict.UNKNOWN, where + checked.get(firstUnknown).unknown, details);
-        }
-        String keys = parts.size() == 1 ? "" : " on " + Formats.count(parts.size(), "key");
-        return CheckResult.of(
-                checker,
-                Verdict.VALID,
-                Formats.count(operations, "operation") + keys + (operations == 1 ? " is" : " are")
-                        + " linearizable (model " + model.name() + ")",
-                details);
+    /** Checks all calls on a key. */
+    KeyResult check(@Nullable Object key, BudgetMeter meter) {
+        meter.checkTime();
+        Calls calls = callsOn(key);
+        return new KeyResult(key, calls, checkKey(calls, initial, meter));
+    }
+
+    /** Returns a result for the same calls that refers to the indexes of this history, without searching again. */
+    KeyResult relocate(KeyResult known) {
+        Calls calls = callsOn(known.key);
+        return new KeyResult(known.key, calls, known.result.relocate(known.calls, calls));
+    }
+
+    private Calls callsOn(@Nullable Object key) {
+        Keys.Part part = Objects.requireNonNull(parts.get(key));
+        return Calls.of(history, part.indexes, part.count, model, nullRead);
     }
 
     /** Estimates the size of the counterexample of an invalid key, in calls. */
     private static int length(KeyResult keyResult) {
-        SearchResult result = Objects.requireNonNull(keyResult.result);
-        List<Integer> core = result.core();
-        return core == null ? Objects.requireNonNull(keyResult.calls).invokedBefore(result.failing()) : core.size();
+        List<Integer> core = keyResult.result.core();
+        return core == null ? keyResult.calls.invokedBefore(keyResult.result.failing()) : core.size();
     }
 
-    private CheckResult invalid(
-            Keys.Part part, KeyResult checked, List<KeyResult> others, Map<String, @Nullable Object> details) {
-        Calls calls = Objects.requireNonNull(checked.calls);
-        SearchResult result = Objects.requireNonNull(checked.result);
+    /**
+     * Returns the invalid result, with a counterexample from the key that promises the shortest.
+     *
+     * @param invalid the results of keys that were found to be invalid; at least one
+     */
+    CheckResult explain(List<KeyResult> invalid, Map<String, @Nullable Object> details, BudgetMeter meter) {
+        if (!invalid.stream().allMatch(key -> key.result.isInvalid())) {
+            return disagreement("the incremental and the complete search disagree", details);
+        }
+        KeyResult part = Collections.min(invalid, Comparator.comparingInt(HistoryCheck::length));
+        List<KeyResult> others = new ArrayList<>(invalid);
+        others.remove(part);
+        Calls calls = part.calls;
+        SearchResult result = part.result;
         BudgetMeter share = meter.share(EVIDENCE_TIME_FRACTION);
         Calls before;
         Shrinker.Counterexample counterexample;
@@ -203,30 +108,23 @@ final class HistoryCheck {
         int failing;
         try {
             failing = firstFailure.firstFailing(calls, result, history.size(), share);
-            recordFirstViolation(failing, others, details);
+            recordFirstViolation(failing, others, details, meter);
             before = calls.upTo(failing, firstFailure::pendingAction);
             SearchResult prefixResult = result.core() == null ? result : checkKey(before, initial, share);
             violationReason = new ViolationReason.Finder(history, model, initial, part.key, calls, failing).find();
             counterexample = new Shrinker(before, failing, initial, share)
                     .shrink(violationReason, Objects.requireNonNullElse(prefixResult.core(), List.of()));
         } catch (BudgetExceededException e) {
-            String reason = ViolationReason.NOT_LINEARIZABLE + ": the operations"
-                    + (part.key == null ? "" : " on key " + part.key)
-                    + " have no legal order; no counterexample is available because " + e.getMessage();
-            return CheckResult.invalid(checker, reason, details, List.of());
+            return withoutCounterexample(part.key, String.valueOf(e.getMessage()), details);
         }
         boolean confirmed;
         try {
             confirmed = ReferenceSearch.run(counterexample.calls(), initial, share.withSteps(STEPS_TO_CONFIRM))
                     .isInvalid();
             if (!confirmed) {
-                // The optimized and reference searches disagree, so one has a bug and neither verdict can be trusted.
-                return CheckResult.of(
-                        checker,
-                        Verdict.UNKNOWN,
+                return disagreement(
                         "the optimized and reference searches disagree on "
-                                + Formats.count(counterexample.calls().size(), "operation")
-                                + "; this is a bug in the checker, please report it with the history",
+                                + Formats.count(counterexample.calls().size(), "operation"),
                         details);
             }
         } catch (BudgetExceededException e) {
@@ -238,21 +136,52 @@ final class HistoryCheck {
     }
 
     /**
+     * Returns the invalid result for a key that cannot be checked as a whole, because it is too long or its oldest
+     * operations are gone. This history is the evidence.
+     *
+     * @param failing the index of the completion at which the search failed, which should end this history
+     */
+    CheckResult excerpt(@Nullable Object key, long failing, Map<String, @Nullable Object> details) {
+        int last = history.size() - 1;
+        if (last < 0 || history.get(last).index() != failing) {
+            return withoutCounterexample(key, "the key's operations could not be read and checked again", details);
+        }
+        if (history.get(last).time() >= 0) {
+            details.put(CheckResult.FIRST_VIOLATION_NANOS, history.get(last).time());
+        }
+        Evidence evidence = new EvidenceBuilder(history, model, initial, key).ofExcerpt();
+        return CheckResult.invalid(checker, evidence.message(), details, List.of(evidence));
+    }
+
+    private CheckResult withoutCounterexample(
+            @Nullable Object key, String cause, Map<String, @Nullable Object> details) {
+        String reason = ViolationReason.NOT_LINEARIZABLE + ": the operations" + (key == null ? "" : " on key " + key)
+                + " have no legal order; no counterexample is available because " + cause;
+        return CheckResult.invalid(checker, reason, details, List.of());
+    }
+
+    /** Returns an unknown result, because one of two algorithms has a bug and neither verdict can be trusted. */
+    private CheckResult disagreement(String what, Map<String, @Nullable Object> details) {
+        return CheckResult.of(
+                checker,
+                Verdict.UNKNOWN,
+                what + "; this is a bug in the checker, please report it with the history",
+                details);
+    }
+
+    /**
      * Adds the time of the earliest violation on any key to the details. Adds nothing if the time budget runs out.
      *
      * @param failing the history index of the first illegal completion on one invalid key
      * @param others the results of the other invalid keys
      */
-    private void recordFirstViolation(int failing, List<KeyResult> others, Map<String, @Nullable Object> details) {
+    private void recordFirstViolation(
+            int failing, List<KeyResult> others, Map<String, @Nullable Object> details, BudgetMeter meter) {
         BudgetMeter share = meter.share(FIRST_VIOLATION_TIME_FRACTION);
         int first = failing;
         try {
             for (KeyResult keyResult : others) {
-                first = firstFailure.firstFailing(
-                        Objects.requireNonNull(keyResult.calls),
-                        Objects.requireNonNull(keyResult.result),
-                        first,
-                        share);
+                first = firstFailure.firstFailing(keyResult.calls, keyResult.result, first, share);
             }
         } catch (BudgetExceededException e) {
             return;
@@ -260,10 +189,6 @@ final class HistoryCheck {
         if (history.get(first).time() >= 0) {
             details.put(CheckResult.FIRST_VIOLATION_NANOS, history.get(first).time());
         }
-    }
-
-    private static List<@Nullable Object> first(List<@Nullable Object> keys) {
-        return new ArrayList<>(keys.subList(0, Math.min(MAX_LISTED_KEYS, keys.size())));
     }
 
     /**
@@ -318,12 +243,16 @@ final class HistoryCheck {
 
     /** Checks the calls on one key with the fastest algorithm that applies to them. */
     static SearchResult checkKey(Calls calls, Object initial, BudgetMeter meter) {
-        int impossible = impossible(calls);
-        if (impossible >= 0) {
-            return SearchResult.invalidBecauseOf(calls, impossible);
-        }
-        SearchResult result = trySpecializedChecks(calls, initial, meter);
+        SearchResult result = checkWithoutSearch(calls, initial, meter);
         return result != null ? result : Search.run(calls, initial, meter);
+    }
+
+    /** Checks the calls on one key if an algorithm that needs no search applies to them, and returns null if not. */
+    static @Nullable SearchResult checkWithoutSearch(Calls calls, Object initial, BudgetMeter meter) {
+        int impossible = impossible(calls);
+        return impossible >= 0
+                ? SearchResult.invalidBecauseOf(calls, impossible)
+                : trySpecializedChecks(calls, initial, meter);
     }
 
     /** Returns the first call whose response is illegal in every state, or -1 if there is none. */

@@ -1,10 +1,9 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
-import io.schism.checkers.history.History;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
@@ -17,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * with {@code info} or never completed, takes effect once at any time after its invocation, or never. Keys are checked
  * independently and in parallel.
  *
+ * <p>The check is incremental. It keeps the possible states of each key and the indeterminate calls that may still take
+ * effect, and reads an invalid key again from the archive to find a counterexample. It keeps all calls of a queue, a set
+ * or a key with appends, and all calls that follow an invocation without a completion on the same key.
+ *
  * <p>Defaults to the model's initial state and {@link NullRead#UNSET}. Immutable and thread-safe.
  *
  * <pre>{@code
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * CheckResult result = checker.check(history, Budget.ofDefaults());
  * }</pre>
  */
-public final class Linearizable implements Checker {
+public final class Linearizable implements IncrementalChecker {
     private final Model model;
     private final Object initial;
     private final NullRead nullRead;
@@ -51,9 +54,12 @@ public final class Linearizable implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        BudgetMeter meter = BudgetMeter.start(budget);
-        return new HistoryCheck(name(), history, model, initial, nullRead, meter).check(budget.threads());
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return start(budget, archive, LinearizabilityCheck.Sizes.DEFAULT);
+    }
+
+    IncrementalCheck start(Budget budget, HistoryArchive archive, LinearizabilityCheck.Sizes sizes) {
+        return new LinearizabilityCheck(name(), model, initial, nullRead, budget, archive, sizes);
     }
 
     /** Configures a {@link Linearizable} checker. Not thread-safe. */

@@ -1,9 +1,12 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -38,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * becomes empty as soon as no linearization exists.
  */
 final class Search {
+    // The limits of a resumed search, in configurations: for one completion, and on average for each call.
+    private static final int MAX_WORK = 1 << 13;
+    private static final long MAX_EXPLORED_PER_CALL = 100;
+
     private final Calls calls;
     private final BudgetMeter meter;
     private final ConfigurationLayout layout;
@@ -78,12 +85,13 @@ final class Search {
     private final long[] base;
     private final long[] scratch;
     private long explored;
+    private boolean limited;
 
-    private Search(Calls calls, Object initial, BudgetMeter meter) {
+    private Search(Calls calls, List<Frontier.Configuration> start, boolean greedy, BudgetMeter meter) {
         this.calls = calls;
         this.meter = meter;
         this.events = calls.events();
-        this.layout = new ConfigurationLayout(calls, events);
+        this.layout = new ConfigurationLayout(calls, events, greedy);
         this.transitions = new Transitions(calls.actions(), meter);
         this.effects = calls.actions().stream().map(Action::effect).toArray(Effect[]::new);
         this.pendingOverwrites = new long[layout.free - layout.used];
@@ -95,15 +103,43 @@ final class Search {
         this.work = new Configurations(layout, meter);
         this.base = new long[layout.words];
         this.scratch = new long[layout.words];
-        scratch[0] = transitions.number(initial);
-        current.add(scratch, false);
+        for (Frontier.Configuration configuration : start) {
+            current.add(layout.encode(configuration, transitions.number(configuration.state())), false);
+        }
+    }
+
+    private Search(Calls calls, Object initial, BudgetMeter meter) {
+        this(calls, Frontier.initial(initial).configurations(), false, meter);
+    }
+
+    /**
+     * Returns a search that continues from the given configurations, whose pending calls are the first of the calls.
+     * It throws a {@link BudgetExceededException} as soon as it needs many configurations.
+     */
+    static Search resume(Calls calls, List<Frontier.Configuration> start, boolean greedy, BudgetMeter meter) {
+        Search search = new Search(calls, start, greedy, meter);
+        search.limited = true;
+        return search;
+    }
+
+    /** Returns the current configurations, given the calls that have not returned. */
+    List<Frontier.Configuration> configurations(BitSet remaining) {
+        List<Frontier.Configuration> all = new ArrayList<>();
+        for (int entry = 0; entry < current.size(); entry++) {
+            int offset = current.offset(entry);
+            if (current.isAlive(entry)) {
+                all.add(layout.decode(
+                        current.words(), offset, transitions.state((int) current.words()[offset]), remaining));
+            }
+        }
+        return all;
     }
 
     /** Searches for a linearization of the calls. */
     static SearchResult run(Calls calls, Object initial, BudgetMeter meter) {
         Calls observedCalls = UnobservedCalls.drop(calls);
         Search search = new Search(observedCalls, initial, meter);
-        SearchResult result = search.run();
+        SearchResult result = search.runUntil(Calls.NEVER);
         if (result.isInvalid() && search.lookahead != null) {
             return firstFailing(observedCalls, initial, meter, result, search.lookahead.horizon());
         }
@@ -128,7 +164,9 @@ final class Search {
             // Pending calls can keep their recorded actions here: lookahead is used only with reads, writes and
             // appends, writes and appends do not depend on their responses, and upTo drops pending reads.
             Calls prefix = calls.upTo(returns[middle], invocation -> calls.actionOf(calls.invokedAt(invocation)));
-            if (new Search(UnobservedCalls.drop(prefix), initial, meter).run().isInvalid()) {
+            if (new Search(UnobservedCalls.drop(prefix), initial, meter)
+                    .runUntil(Calls.NEVER)
+                    .isInvalid()) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -137,12 +175,16 @@ final class Search {
         return SearchResult.invalid(returns[low], early.states(), early.configurations());
     }
 
-    private SearchResult run() {
+    /** Processes the completions up to and including the given history index. Call once. */
+    SearchResult runUntil(int end) {
         for (int event : events) {
             int call = event >> 1;
             if ((event & 1) == 0) {
                 invoke(call);
                 continue;
+            }
+            if (calls.returned(call) > end) {
+                break;
             }
             eventNumber++;
             completionIndex = calls.returned(call);
@@ -204,25 +246,18 @@ final class Search {
             int state = (int) words[offset];
             for (int i = 0; i < newCallCount; i++) {
                 int call = newCalls[i];
-                if (isEager(state, call)) {
-                    words[offset + wordOf(call, true)] |= 1L << layout.slot[call];
+                long bit = 1L << layout.slot[call];
+                // In a resumed search, a call may have been applied already.
+                if ((words[offset + wordOf(call, false)] & bit) == 0 && isEager(state, call)) {
+                    words[offset + wordOf(call, true)] |= bit;
                 }
             }
         }
         newCallCount = 0;
     }
 
-    /**
-     * Returns the word that holds the call's bit. For an overwrite, {@code unseen} selects its "free" bit instead of
-     * its "used" bit; see {@link ConfigurationLayout}.
-     */
     private int wordOf(int call, boolean unseen) {
-        int word = layout.slot[call] >> 6;
-        return switch (effects[calls.action(call)]) {
-            case READS -> layout.reads + word;
-            case CHANGES -> layout.changes + word;
-            case OVERWRITES -> (unseen ? layout.free : layout.used) + word;
-        };
+        return layout.wordOf(call, effects[calls.action(call)], unseen);
     }
 
     private void complete(int call) {
@@ -250,7 +285,7 @@ final class Search {
             }
             for (int entry = 0; entry < work.size(); entry++) {
                 if ((entry & 63) == 0) {
-                    meter.checkTime();
+                    checkLimits();
                 }
                 if (work.isAlive(entry)) {
                     System.arraycopy(work.words(), work.offset(entry), base, 0, base.length);
@@ -263,6 +298,13 @@ final class Search {
             next = previous;
         }
         close(call);
+    }
+
+    private void checkLimits() {
+        meter.checkTime();
+        if (limited && (work.size() > MAX_WORK || explored > MAX_WORK + MAX_EXPLORED_PER_CALL * calls.size())) {
+            throw new BudgetExceededException("the search exceeded its limit of configurations");
+        }
     }
 
     /** Returns the states in which the most recently completed call could not be applied. */
@@ -355,7 +397,7 @@ final class Search {
             }
             for (int choice = 0; choice < choices(code); choice++) {
                 restore();
-                scratch[layout.countWord[action]] += 1L << layout.countShift[action];
+                layout.spend(scratch, action, overwrites);
                 boolean observed = enter(choice(code, choice), overwrites);
                 enqueueSuccessor(doneWord, bit, !observed);
             }
@@ -375,8 +417,7 @@ final class Search {
     }
 
     private boolean allApplied(int action) {
-        long count = base[layout.countWord[action]] >>> layout.countShift[action];
-        return (count & ((1L << layout.countWidth[action]) - 1)) >= available[action];
+        return layout.spent(base, 0, action) >= available[action];
     }
 
     /**

@@ -36,6 +36,20 @@ record SearchResult(
         return new SearchResult(Verdict.INVALID, -1, indexes, List.of(), 0);
     }
 
+    /** Returns this result for the same calls at other history indexes. */
+    SearchResult relocate(Calls from, Calls to) {
+        return new SearchResult(
+                verdict,
+                failing < 0 ? failing : to.returned(from.returnedAt(failing)),
+                core == null
+                        ? null
+                        : core.stream()
+                                .map(index -> to.invoked(from.invokedAt(index)))
+                                .toList(),
+                states,
+                configurations);
+    }
+
     boolean isInvalid() {
         return verdict == Verdict.INVALID;
     }

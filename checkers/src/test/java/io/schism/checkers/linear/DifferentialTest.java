@@ -31,13 +31,13 @@ class DifferentialTest {
     private static final int HISTORIES = 15_000;
     private static final long FIRST_SEED = Long.getLong("schism.seed", 1);
 
-    private static List<String> kinds() {
+    static List<String> kinds() {
         List<String> kinds = new ArrayList<>(Models.names());
         kinds.addAll(List.of("register of unique values", "growing set", "set without reads"));
         return kinds;
     }
 
-    private static Model model(String kind) {
+    static Model model(String kind) {
         return switch (kind) {
             case "register of unique values" -> Models.named("cas-register");
             case "growing set", "set without reads" -> Models.named("set");

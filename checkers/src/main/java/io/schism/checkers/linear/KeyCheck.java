@@ -1,0 +1,324 @@
+package io.schism.checkers.linear;
+
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.linear.Frontier.Call;
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.BagAction;
+import io.schism.checkers.model.QueueAction;
+import io.schism.checkers.model.RegisterAction;
+import io.schism.checkers.model.SetAction;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The incremental check of one key. Buffers calls, searches them in {@link Window}s, and then keeps only the
+ * {@link Frontier}. Not thread-safe.
+ *
+ * <p>Windows only save memory. A key that they do not suit is checked as a whole by {@link HistoryCheck#checkKey}: from
+ * the buffer if nothing has been forgotten yet, and otherwise from the archive.
+ */
+final class KeyCheck {
+    enum Status {
+        /** No violation so far. The buffer holds the calls after the frontier. */
+        WINDOWED,
+        /** The buffer holds every call, and will be checked as a whole. */
+        BUFFERED,
+        /** The windows were inconclusive, so the key must be read again and checked as a whole. */
+        DEFERRED,
+        VALID,
+        INVALID
+    }
+
+    /** The families of actions. Windows need all actions of a key to be of one family. */
+    private enum Family {
+        /** Reads, writes and compare-and-sets, which allow {@link DormantCalls}. */
+        REGISTER,
+        /** Queues, sets and appends, whose efficient algorithms need to see all calls. */
+        COLLECTION,
+        OTHER;
+
+        static Family of(Action action) {
+            if (action instanceof RegisterAction) {
+                return action instanceof RegisterAction.Append ? COLLECTION : REGISTER;
+            }
+            return action instanceof QueueAction
+                            || action instanceof BagAction
+                            || action instanceof SetAction
+                            || action.impossibleReason() != null
+                    ? COLLECTION
+                    : OTHER;
+        }
+    }
+
+    /**
+     * What the keys of one check have in common.
+     *
+     * @param windowCalls the maximum number of new calls in a window
+     * @param frontiers a thread-safe pool of frontiers without pending calls, which most retired keys can share
+     */
+    record Shared(Object initial, int windowCalls, Map<Frontier, Frontier> frontiers) {
+        private static final int MAX_POOLED = 1024;
+
+        Frontier pooled(Frontier frontier) {
+            if (!frontier.pending().isEmpty()) {
+                return frontier;
+            }
+            return frontiers.size() < MAX_POOLED
+                    ? frontiers.computeIfAbsent(frontier, same -> same)
+                    : frontiers.getOrDefault(frontier, frontier);
+        }
+    }
+
+    /** The reason why a key is undecided, and the position of the invocation that caused it. */
+    private record Problem(long position, String message) {}
+
+    /**
+     * What is known about a violation.
+     *
+     * @param index the index of the completion at which a window failed, or -1
+     * @param whole the result of checking the whole key, or null
+     */
+    record Violation(long index, HistoryCheck.@Nullable KeyResult whole) {}
+
+    final @Nullable Object key;
+
+    /** The position of the first invocation that did not fail, or {@link Call#NEVER}. */
+    long first = Call.NEVER;
+
+    /** The lowest index among the key's operations; {@code lastIndex} is the highest. */
+    long firstIndex = Long.MAX_VALUE;
+
+    long lastIndex = Long.MIN_VALUE;
+
+    /** The number of invocations, with any outcome. */
+    long invocations;
+
+    /** The number of calls that matter to the model. */
+    long calls;
+
+    /** Whether the key is queued for {@link #advance}. */
+    boolean queued;
+
+    private Status status = Status.WINDOWED;
+    private @Nullable Family family;
+    private @Nullable List<Call> buffer;
+    private @Nullable Frontier frontier;
+    private @Nullable DormantCalls dormant;
+    private @Nullable Problem problem;
+    private @Nullable Violation violation;
+    private boolean greedy;
+    private boolean reported;
+    private int probedSize;
+
+    KeyCheck(@Nullable Object key) {
+        this.key = key;
+    }
+
+    /** Counts an invocation, given with its completion or, if it has none, with itself. */
+    void count(Operation invocation, Operation last) {
+        invocations++;
+        firstIndex = Math.min(firstIndex, Math.min(invocation.index(), last.index()));
+        lastIndex = Math.max(lastIndex, Math.max(invocation.index(), last.index()));
+    }
+
+    /** Adds a call whose outcome is known. */
+    void add(Call call) {
+        calls++;
+        Family own = Family.of(call.action());
+        if (status == Status.WINDOWED && (own == Family.COLLECTION || (family != null && family != own))) {
+            stopWindows();
+        }
+        family = own;
+        if (problem != null || (status != Status.WINDOWED && status != Status.BUFFERED)) {
+            return;
+        }
+        if (buffer == null) {
+            buffer = new ArrayList<>();
+        }
+        int slot = buffer.size();
+        while (slot > 0 && buffer.get(slot - 1).invoked() > call.invoked()) {
+            slot--;
+        }
+        buffer.add(slot, call);
+    }
+
+    /**
+     * Makes the key undecided, even if an earlier window failed, unless that violation has been reported.
+     *
+     * @param position the position of the invocation that is the cause; the earliest cause is kept
+     */
+    void undecided(long position, String message) {
+        if (!reported && (problem == null || position < problem.position)) {
+            problem = new Problem(position, message);
+            forget();
+        }
+    }
+
+    /** Returns why the key is undecided, or null if it is not. */
+    @Nullable String problem() {
+        return problem == null ? null : problem.message;
+    }
+
+    boolean is(Status wanted) {
+        return problem == null && status == wanted;
+    }
+
+    Violation violation() {
+        return Objects.requireNonNull(violation);
+    }
+
+    /** Returns whether the key is invalid. If so, it stays invalid. */
+    boolean report() {
+        reported = is(Status.INVALID);
+        return reported;
+    }
+
+    /** Returns whether the buffer holds calls that a later cut would allow to search. */
+    boolean waiting() {
+        return is(Status.WINDOWED)
+                && (buffer != null
+                        || (frontier != null && frontier.pending().stream().anyMatch(Call::ok)));
+    }
+
+    /**
+     * Searches the buffered calls that were invoked before the cut, and forgets them.
+     *
+     * @param cut the position of the key's oldest invocation whose outcome is not known yet
+     */
+    void advance(long cut, Shared shared, BudgetMeter meter) {
+        List<Call> all = buffer == null ? List.of() : buffer;
+        int from = 0;
+        while (is(Status.WINDOWED)) {
+            int to = from;
+            while (to < all.size()
+                    && to - from < shared.windowCalls
+                    && all.get(to).invoked() < cut) {
+                to++;
+            }
+            long end = to < all.size() ? Math.min(cut, all.get(to).invoked()) : cut;
+            search(all.subList(from, to), end, shared, meter);
+            if (end == cut && is(Status.WINDOWED)) {
+                buffer = to == all.size() ? null : new ArrayList<>(all.subList(to, all.size()));
+                return;
+            }
+            from = to;
+        }
+    }
+
+    private void search(List<Call> added, long cut, Shared shared, BudgetMeter meter) {
+        if (frontier == null && added.isEmpty()) {
+            return;
+        }
+        Frontier start = frontier == null ? Frontier.initial(shared.initial) : frontier;
+        boolean register = family == Family.REGISTER;
+        if (register && dormant == null && !(allOk(added) && allOk(start.pending()))) {
+            dormant = new DormantCalls();
+        }
+        Window window = new Window(start, dormant == null ? added : dormant.select(start.pending(), added), cut);
+        Window.Outcome outcome = attempt(window, register, meter);
+        if (outcome == null && !greedy) {
+            greedy = true;
+            outcome = attempt(window, register, meter);
+        }
+        if (outcome instanceof Window.Passed passed) {
+            frontier = shared.pooled(passed.frontier());
+            for (Call unused : passed.unused()) {
+                Objects.requireNonNull(dormant).add(unused);
+            }
+            dormant = dormant == null || dormant.isEmpty() ? null : dormant;
+        } else if (outcome instanceof Window.Failed failed && !greedy) {
+            invalid(new Violation(failed.call().index(), null));
+        } else {
+            stopWindows();
+        }
+    }
+
+    private static boolean allOk(List<Call> calls) {
+        for (Call call : calls) {
+            if (!call.ok()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the outcome of the window, or null if it needs too many configurations. */
+    private Window.@Nullable Outcome attempt(Window window, boolean register, BudgetMeter meter) {
+        try {
+            return window.search(greedy, !register, meter.share(1));
+        } catch (BudgetExceededException e) {
+            meter.checkTime();
+            return null;
+        }
+    }
+
+    private void stopWindows() {
+        status = frontier == null ? Status.BUFFERED : Status.DEFERRED;
+        dormant = null;
+        if (status == Status.DEFERRED) {
+            forget();
+        }
+    }
+
+    /**
+     * Looks for a violation in a {@link Status#BUFFERED} key with the algorithms that need no search. Waits until the
+     * buffer has grown by an eighth, so that the total cost stays proportional to that of one check.
+     *
+     * @param open the calls whose outcome is not known yet, as indeterminate calls
+     */
+    void probe(List<Call> open, Shared shared, BudgetMeter meter) {
+        if (!is(Status.BUFFERED) || buffer == null || buffer.size() <= probedSize + probedSize / 8) {
+            return;
+        }
+        probedSize = buffer.size();
+        List<Call> all = new ArrayList<>(buffer);
+        all.addAll(open);
+        all.sort(Comparator.comparingLong(Call::invoked));
+        SearchResult result = HistoryCheck.checkWithoutSearch(Window.numbered(all), shared.initial, meter.share(1));
+        if (result != null && result.isInvalid()) {
+            invalid(new Violation(-1, null));
+        }
+    }
+
+    /** Checks the remaining calls. Afterwards the key is valid, invalid, deferred or undecided. */
+    void conclude(Shared shared, BudgetMeter meter) {
+        if (frontier != null && waiting()) {
+            advance(Call.NEVER, shared, meter);
+        }
+        if (is(Status.WINDOWED) && frontier != null) {
+            status = Status.VALID;
+        } else if (is(Status.WINDOWED) || is(Status.BUFFERED)) {
+            meter.checkTime();
+            Calls all = Window.numbered(buffer == null ? List.of() : buffer);
+            forget();
+            conclude(new HistoryCheck.KeyResult(key, all, HistoryCheck.checkKey(all, shared.initial, meter)));
+        }
+    }
+
+    /** Concludes with the result of checking the whole key. */
+    void conclude(HistoryCheck.KeyResult whole) {
+        if (whole.result().isInvalid()) {
+            invalid(new Violation(-1, whole));
+        } else {
+            status = Status.VALID;
+        }
+    }
+
+    private void invalid(Violation found) {
+        status = Status.INVALID;
+        violation = found;
+        forget();
+    }
+
+    private void forget() {
+        buffer = null;
+        frontier = null;
+        dormant = null;
+    }
+}

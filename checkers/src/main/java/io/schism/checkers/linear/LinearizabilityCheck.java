@@ -1,0 +1,314 @@
+package io.schism.checkers.linear;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.linear.Frontier.Call;
+import io.schism.checkers.linear.HistoryCheck.KeyResult;
+import io.schism.checkers.linear.KeyCheck.Status;
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.Model;
+import io.schism.checkers.model.NotInModelException;
+import io.schism.checkers.model.NullRead;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One linearizability check in progress. Distributes the calls to a {@link KeyCheck} per key, advances the keys in
+ * parallel whenever a batch of calls has accumulated, and merges their results. Not thread-safe.
+ */
+final class LinearizabilityCheck implements IncrementalCheck {
+    private static final int MAX_LISTED_KEYS = 16;
+
+    /**
+     * How much work accumulates before it is done.
+     *
+     * @param batchCalls the number of calls, on all keys, after which the keys are advanced
+     * @param windowCalls the maximum number of new calls in one {@link Window}
+     */
+    record Sizes(int batchCalls, int windowCalls) {
+        static final Sizes DEFAULT = new Sizes(1 << 17, 1 << 11);
+    }
+
+    /** An invocation whose outcome is not known yet. */
+    private record Open(Operation invocation, long position) {}
+
+    private final String checker;
+    private final Model model;
+    private final NullRead nullRead;
+    private final Budget budget;
+    private final ArchivedKeys archive;
+    private final int batchCalls;
+    private final KeyCheck.Shared shared;
+
+    private final Map<Integer, Open> open = new HashMap<>();
+    private final Map<@Nullable Object, KeyCheck> keys = new HashMap<>();
+    private final List<KeyCheck> queue = new ArrayList<>();
+    private final List<KeyCheck> unreported = new ArrayList<>();
+    private long position;
+    private int batched;
+    private boolean succeeded;
+    private boolean violated;
+    private Duration spent = Duration.ZERO;
+
+    LinearizabilityCheck(
+            String checker,
+            Model model,
+            Object initial,
+            NullRead nullRead,
+            Budget budget,
+            HistoryArchive archive,
+            Sizes sizes) {
+        this.checker = checker;
+        this.model = model;
+        this.nullRead = nullRead;
+        this.budget = budget;
+        this.archive = new ArchivedKeys(archive, budget.bytes());
+        this.batchCalls = sizes.batchCalls;
+        this.shared = new KeyCheck.Shared(initial, sizes.windowCalls, new ConcurrentHashMap<>());
+    }
+
+    @Override
+    public void accept(Operation operation) {
+        if (!operation.ofClient()) {
+            return;
+        }
+        position++;
+        if (operation.type() == Operation.Type.INVOKE) {
+            open.put(operation.process(), new Open(operation, position));
+            return;
+        }
+        add(Objects.requireNonNull(open.remove(operation.process()), "invocation"), operation);
+        if (++batched >= batchCalls) {
+            advance(false);
+        }
+    }
+
+    /** Adds a call. {@code last} is its completion, or the invocation itself if it never completed. */
+    private void add(Open call, Operation last) {
+        KeyCheck key = keys.get(call.invocation.key());
+        if (key == null) {
+            key = new KeyCheck(call.invocation.key());
+            keys.put(key.key, key);
+        }
+        key.count(call.invocation, last);
+        if (!key.queued) {
+            key.queued = true;
+            queue.add(key);
+        }
+        if (last.type() == Operation.Type.FAIL) {
+            return;
+        }
+        boolean ok = last.type() == Operation.Type.OK;
+        succeeded |= ok;
+        key.first = Math.min(key.first, call.position);
+        try {
+            Action action = Calls.toAction(call.invocation, ok ? last : null, model, nullRead);
+            if (action != null) {
+                key.add(new Call(action, call.position, ok ? position : Call.NEVER, last.index()));
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            key.undecided(call.position, describe(e));
+        }
+    }
+
+    @Override
+    public boolean violated() {
+        if (!violated) {
+            advance(true);
+            unreported.forEach(key -> violated |= key.report());
+            unreported.clear();
+        }
+        return violated;
+    }
+
+    /** Advances every key that has new calls, up to its oldest open invocation. */
+    private void advance(boolean probe) {
+        Map<@Nullable Object, List<Open>> openByKey = new HashMap<>();
+        open.values()
+                .forEach(call -> openByKey
+                        .computeIfAbsent(call.invocation.key(), key -> new ArrayList<>())
+                        .add(call));
+        forEach(queue, (key, meter) -> {
+            List<Open> calls = openByKey.getOrDefault(key.key, List.of());
+            long cut = Call.NEVER;
+            for (Open call : calls) {
+                cut = Math.min(cut, call.position);
+            }
+            key.advance(cut, shared, meter);
+            if (probe && key.is(Status.BUFFERED)) {
+                probe(key, calls, meter);
+            }
+        });
+        for (KeyCheck key : queue) {
+            key.queued = false;
+            if (key.is(Status.INVALID) && unreported.size() < MAX_LISTED_KEYS) {
+                unreported.add(key);
+            }
+        }
+        queue.clear();
+        batched = 0;
+    }
+
+    private void probe(KeyCheck key, List<Open> calls, BudgetMeter meter) {
+        List<Call> indeterminate = new ArrayList<>();
+        for (Open call : calls) {
+            try {
+                Action action = Calls.toAction(call.invocation, null, model, nullRead);
+                if (action != null) {
+                    indeterminate.add(new Call(action, call.position, Call.NEVER, -1));
+                }
+            } catch (NotInModelException e) {
+                return; // The call may still fail, and then the model need not support it.
+            }
+        }
+        key.probe(indeterminate, shared, meter);
+    }
+
+    /** Runs a task for each key in parallel, and charges the time to the budget. */
+    private void forEach(List<KeyCheck> selected, BiConsumer<KeyCheck, BudgetMeter> task) {
+        long start = System.nanoTime();
+        BudgetMeter meter = BudgetMeter.start(budget, spent);
+        Workers.forEach(selected, budget.threads(), key -> {
+            try {
+                task.accept(key, meter);
+            } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+                // Models can be user code. An exception leaves this key undecided without affecting the other keys.
+                key.undecided(Call.NEVER, describe(e));
+            }
+        });
+        spent = spent.plusNanos(System.nanoTime() - start);
+    }
+
+    private static String describe(Throwable problem) {
+        return problem instanceof BudgetExceededException || problem instanceof NotInModelException
+                ? String.valueOf(problem.getMessage())
+                : "the check failed: " + problem;
+    }
+
+    @Override
+    public CheckResult finish() {
+        open.values().forEach(call -> add(call, call.invocation));
+        List<KeyCheck> all = new ArrayList<>(keys.values());
+        all.removeIf(key -> key.first == Call.NEVER);
+        // Start with the largest keys, so that no thread is still working on one after the others have finished.
+        all.sort(Comparator.comparingLong(key -> -key.calls));
+        forEach(all, (key, meter) -> key.conclude(shared, meter));
+        all.sort(Comparator.comparingLong(key -> key.first));
+        checkDeferred(having(Status.DEFERRED, all));
+        return merge(all);
+    }
+
+    private static List<KeyCheck> having(Status status, List<KeyCheck> all) {
+        return all.stream().filter(key -> key.is(status)).toList();
+    }
+
+    /** Reads keys again, as many at a time as fit into memory, and checks each as a whole. */
+    private void checkDeferred(List<KeyCheck> deferred) {
+        for (List<KeyCheck> group : archive.groups(deferred)) {
+            HistoryCheck whole = reread(group);
+            forEach(group, (key, meter) -> {
+                if (whole.covers(key.key, key.invocations)) {
+                    key.conclude(whole.check(key.key, meter));
+                }
+            });
+        }
+        having(Status.DEFERRED, deferred)
+                .forEach(key -> key.undecided(
+                        Call.NEVER,
+                        "too many concurrent or indeterminate operations to check incrementally, and "
+                                + (archive.fits(key)
+                                        ? "the oldest operations are no longer stored"
+                                        : "too many operations to check at once; use a larger heap")));
+    }
+
+    private HistoryCheck reread(List<KeyCheck> group) {
+        return new HistoryCheck(checker, archive.read(group), model, shared.initial(), nullRead);
+    }
+
+    private CheckResult merge(List<KeyCheck> all) {
+        List<KeyCheck> invalid = having(Status.INVALID, all);
+        List<KeyCheck> unknown =
+                all.stream().filter(key -> key.problem() != null).toList();
+        long operations = all.stream().mapToLong(key -> key.calls).sum();
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        details.put("model", model.name());
+        details.put("operations", operations);
+        details.put("keys", (long) all.size());
+        list("invalid", invalid, details);
+        list("unknown", unknown, details);
+        if (!invalid.isEmpty()) {
+            return explain(invalid, details);
+        }
+        if (!unknown.isEmpty()) {
+            String where = all.size() == 1 ? "" : "key " + unknown.get(0).key + ": ";
+            return CheckResult.of(
+                    checker, Verdict.UNKNOWN, where + unknown.get(0).problem(), details);
+        }
+        if (!succeeded) {
+            return CheckResult.of(checker, Verdict.UNKNOWN, "no operation succeeded, so nothing was checked", details);
+        }
+        String onKeys = all.size() == 1 ? "" : " on " + Formats.count(all.size(), "key");
+        return CheckResult.of(
+                checker,
+                Verdict.VALID,
+                Formats.count(operations, "operation") + onKeys + (operations == 1 ? " is" : " are")
+                        + " linearizable (model " + model.name() + ")",
+                details);
+    }
+
+    private static void list(String verdict, List<KeyCheck> selected, Map<String, @Nullable Object> details) {
+        if (!selected.isEmpty()) {
+            List<@Nullable Object> names = new ArrayList<>();
+            selected.stream().limit(MAX_LISTED_KEYS).forEach(key -> names.add(key.key));
+            details.put(verdict + "KeyCount", (long) selected.size());
+            details.put(verdict + "Keys", names);
+        }
+    }
+
+    /** Reads the invalid keys again to build the evidence. If they do not all fit, takes those that failed first. */
+    private CheckResult explain(List<KeyCheck> invalid, Map<String, @Nullable Object> details) {
+        List<KeyCheck> earliest = new ArrayList<>(invalid);
+        earliest.sort(Comparator.comparingLong(key ->
+                key.violation().index() < 0 ? key.lastIndex : key.violation().index()));
+        List<KeyCheck> group = archive.groups(earliest).stream().findFirst().orElse(List.of());
+        HistoryCheck whole = reread(group);
+        Map<KeyCheck, KeyResult> results = new ConcurrentHashMap<>();
+        BudgetMeter meter = BudgetMeter.start(budget, spent);
+        Workers.forEach(group, budget.threads(), key -> {
+            KeyResult known = key.violation().whole();
+            try {
+                if (whole.covers(key.key, key.invocations)) {
+                    results.put(key, known == null ? whole.check(key.key, meter.share(1)) : whole.relocate(known));
+                }
+            } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+                results.remove(key); // The key stays invalid, but cannot supply the counterexample.
+            }
+        });
+        List<KeyResult> shown =
+                invalid.stream().map(results::get).filter(Objects::nonNull).toList();
+        if (!shown.isEmpty()) {
+            return whole.explain(shown, details, meter);
+        }
+        KeyCheck key = earliest.get(0);
+        long failing = key.violation().index();
+        History excerpt = failing < 0 ? History.of(List.of()) : archive.before(key, failing);
+        return new HistoryCheck(checker, excerpt, model, shared.initial(), nullRead).excerpt(key.key, failing, details);
+    }
+}

@@ -1,0 +1,224 @@
+package io.schism.checkers.linear;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Lines;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.linear.LinearizabilityCheck.Sizes;
+import io.schism.checkers.model.Model;
+import io.schism.checkers.model.Models;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Verifies that the result does not depend on where windows end, and that valid keys are never read again. */
+class IncrementalTest {
+    private static final Budget BUDGET = Budget.ofDefaults().withThreads(1);
+    private static final Linearizable REGISTER = Linearizable.of(Models.named("cas-register"));
+    private static final HistoryArchive NO_ARCHIVE = (from, to, consumer) -> {
+        throw new AssertionError("the archive was read");
+    };
+
+    private static List<String> kinds() {
+        return DifferentialTest.kinds();
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void tinyWindowsAgreeWithReferenceSearch(String kind) {
+        compare(kind, Long.getLong("schism.seed", 1), Integer.getInteger("schism.histories", 150));
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void tinyWindowsAgreeWithReferenceSearchOnManyHistories(String kind) {
+        compare(kind, 1_000_000, 20_000);
+    }
+
+    private static void compare(String kind, long first, int histories) {
+        Model model = DifferentialTest.model(kind);
+        Linearizable checker = Linearizable.of(model);
+        List<Verdict> seen = new ArrayList<>();
+        for (long seed = first; seed < first + histories; seed++) {
+            Random random = new Random(seed);
+            History history = RandomHistories.generate(
+                    ReferenceModel.named(kind), random, 2 + random.nextInt(5), 6 + random.nextInt(20));
+            Verdict expected;
+            try {
+                expected = ReferenceSearch.run(
+                                DifferentialTest.calls(model, history),
+                                model.initial(null),
+                                BudgetMeter.start(BUDGET).withSteps(3_000))
+                        .verdict();
+            } catch (BudgetExceededException e) {
+                continue; // Too many indeterminate calls for the reference search.
+            }
+            if (history.operations().stream().noneMatch(operation -> operation.type() == Type.OK)) {
+                continue;
+            }
+            Sizes sizes = new Sizes(1 + random.nextInt(6), 1 + random.nextInt(4));
+            IncrementalCheck check = checker.start(BUDGET, HistoryArchive.of(history), sizes);
+            boolean violated = false;
+            for (Operation operation : history.operations()) {
+                check.accept(operation);
+                violated |= random.nextInt(4) == 0 && check.violated();
+            }
+            CheckResult result = check.finish();
+
+            assertThat(result.verdict()).as("%s, seed %d", kind, seed).isEqualTo(expected);
+            assertThat(violated && expected == Verdict.VALID)
+                    .as("false alarm: %s, seed %d", kind, seed)
+                    .isFalse();
+            if (seed % 4 == 0) {
+                assertThat(result).as("%s, seed %d", kind, seed).isEqualTo(checker.check(history, BUDGET));
+            }
+            seen.add(expected);
+        }
+        assertThat(seen).contains(Verdict.VALID, Verdict.INVALID);
+    }
+
+    @Test
+    void indeterminateWriteTakesEffectManyWindowsLaterButOnlyOnce() {
+        Script script = new Script().call("k", "write", -1L, Type.INFO);
+        for (long value = 0; value < 1_000; value++) {
+            script.call("k", "write", value, value % 10 == 0 ? Type.INFO : Type.OK);
+        }
+        script.call("k", "read", -1L, Type.OK).call("k", "write", 7L, Type.OK);
+        IncrementalCheck check = script.feed(BUDGET, NO_ARCHIVE);
+
+        assertThat(check.violated()).isFalse();
+        assertThat(check.finish().verdict()).isEqualTo(Verdict.VALID);
+
+        script.call("k", "read", -1L, Type.OK);
+        assertThat(script.feed(BUDGET, NO_ARCHIVE).violated()).isTrue();
+    }
+
+    @Test
+    void remembersRetiredKeys() {
+        Script script = new Script();
+        for (long key = 0; key < 500; key++) {
+            script.call(key, "write", 1L, Type.OK).call(key, "write", 2L, Type.OK);
+        }
+        script.call(0L, "read", 2L, Type.OK);
+        assertThat(script.feed(BUDGET, NO_ARCHIVE).finish().verdict()).isEqualTo(Verdict.VALID);
+
+        script.call(1L, "read", 1L, Type.OK);
+        CheckResult result = script.feed(BUDGET, script.archive()).finish();
+
+        assertThat(result.reason()).startsWith("Stale read: read by process 1001 (key 1,");
+        assertThat(result).isEqualTo(REGISTER.check(script.history(), BUDGET));
+    }
+
+    @Test
+    void showsLastOperationsIfKeyCannotBeReadAgain() {
+        Script script = new Script();
+        for (long value = 0; value < 1_000; value++) {
+            script.call("k", "write", value, Type.OK);
+        }
+        script.call("k", "read", 3L, Type.OK).call("k", "write", 0L, Type.OK);
+        HistoryArchive truncated = (from, to, consumer) -> script.archive().read(Math.max(from, 501), to, consumer);
+
+        for (IncrementalCheck check :
+                List.of(script.feed(BUDGET, truncated), script.feed(BUDGET.withBytes(100_000), script.archive()))) {
+            CheckResult result = check.finish();
+
+            assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+            assertThat(result.reason())
+                    .isEqualTo("Not linearizable: read by process 1000 (key k, operation 2001) returned 3, but no"
+                            + " order of the operations up to that point allows this");
+            assertThat(result.evidence().get(0).operations()).hasSize(42);
+        }
+    }
+
+    @Test
+    void readsKeyAgainIfWindowsStopSuitingIt() {
+        Script script = new Script();
+        for (int i = 0; i < 100; i++) {
+            script.call("k", "write", "v" + i, Type.OK);
+        }
+        script.call("k", "append", "!", Type.OK).call("k", "read", "v99!", Type.OK);
+        Linearizable checker = Linearizable.of(Models.named("kv"));
+
+        assertThat(script.feed(checker, BUDGET, script.archive()).finish().verdict())
+                .isEqualTo(Verdict.VALID);
+        CheckResult truncated =
+                script.feed(checker, BUDGET, (from, to, consumer) -> {}).finish();
+        assertThat(truncated.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(truncated.reason()).endsWith("the oldest operations are no longer stored");
+    }
+
+    @Test
+    void waitsForOutcomeOfPendingWrite() {
+        History history = Lines.history("""
+                0 invoke write 1
+                1 invoke read
+                1 ok read 1
+                0 fail write 1
+                """);
+        IncrementalCheck check = REGISTER.start(BUDGET, HistoryArchive.of(history));
+        history.operations().subList(0, 3).forEach(check::accept);
+        assertThat(check.violated()).isFalse();
+
+        check.accept(history.get(3));
+
+        assertThat(check.violated()).isTrue();
+        assertThat(check.finish().reason()).startsWith("Aborted read");
+    }
+
+    @Test
+    void reportsViolationInQueueBeforeTheEnd() {
+        Script script = new Script()
+                .call("q", "enqueue", 1L, Type.OK)
+                .call("q", "enqueue", 2L, Type.OK)
+                .call("q", "dequeue", 2L, Type.OK);
+
+        assertThat(script.feed(Linearizable.of(Models.named("fifo-queue")), BUDGET, NO_ARCHIVE)
+                        .violated())
+                .isTrue();
+    }
+
+    /** Builds a history of calls that do not overlap. */
+    private static final class Script {
+        private final List<Operation> operations = new ArrayList<>();
+
+        Script call(Object key, String f, @Nullable Object value, Type outcome) {
+            int process = operations.size() / 2;
+            operations.add(new Operation(operations.size(), -1, process, Type.INVOKE, f, key, value, null));
+            operations.add(new Operation(operations.size(), -1, process, outcome, f, key, value, null));
+            return this;
+        }
+
+        History history() {
+            return History.of(operations);
+        }
+
+        HistoryArchive archive() {
+            return HistoryArchive.of(history());
+        }
+
+        IncrementalCheck feed(Budget budget, HistoryArchive archive) {
+            return feed(REGISTER, budget, archive);
+        }
+
+        IncrementalCheck feed(Linearizable checker, Budget budget, HistoryArchive archive) {
+            IncrementalCheck check = checker.start(budget, archive, new Sizes(64, 16));
+            operations.forEach(check::accept);
+            return check;
+        }
+    }
+}
