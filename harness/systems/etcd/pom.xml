@@ -67,6 +67,10 @@
       <artifactId>jetcd-grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
+    <dependency>
       <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>

@@ -22,6 +22,19 @@ public final class CommandLine {
 
     private CommandLine() {}
 
+    /**
+     * Returns the name under which the user calls Schism, such as {@code ./schism} in a clone or {@code schism} if it is
+     * on the {@code PATH}. The launcher script sets it. It is not quoted.
+     */
+    public static String launcher() {
+        return System.getProperty("schism.launcher", "./schism");
+    }
+
+    /** Returns a command that runs Schism with the given arguments, ready to be pasted into the user's shell. */
+    public static String schism(List<String> arguments) {
+        return quote(launcher()) + " " + of(arguments);
+    }
+
     /** Joins the arguments, quoting those that contain shell metacharacters. */
     public static String of(List<String> arguments) {
         return arguments.stream().map(CommandLine::quote).collect(Collectors.joining(" "));

@@ -30,6 +30,11 @@ public final class ScratchFiles {
         return Files.createTempDirectory(prefix(kind));
     }
 
+    /** Like {@link #directory(String)}, in another parent directory. */
+    public static Path directory(Path parent, String kind) throws IOException {
+        return Files.createTempDirectory(parent, prefix(kind));
+    }
+
     /**
      * Removes the temporary files left by the current user's dead processes.
      *
@@ -39,7 +44,8 @@ public final class ScratchFiles {
         return removeOrphans(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
     }
 
-    static List<String> removeOrphans(Path tempDirectory) {
+    /** Like {@link #removeOrphans()}, for another parent directory. */
+    public static List<String> removeOrphans(Path tempDirectory) {
         List<String> lines = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(tempDirectory, "schism-*")) {
             for (Path entry : entries) {

@@ -77,7 +77,7 @@ class BugsCommandTest {
         assertThat(BugsCommand.refusal(bug, "3.5.16")).isEmpty();
         assertThat(BugsCommand.refusal(bug, "3.5.30"))
                 .hasValueSatisfying(line -> assertThat(line)
-                        .contains(bug.name(), "3.4.23 or 3.5.16", "but found 3.5.30", ".ci/fetch-etcd")
+                        .contains(bug.name(), "3.4.23 or 3.5.16", "but found 3.5.30", "schism fetch etcd 3.4.23")
                         .hasLineCount(1));
     }
 

@@ -104,7 +104,8 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         return "restoring a snapshot needs " + tool + " next to " + program + "; "
                 + (version.atLeast(3, 6)
                         ? "copy it there from the same release, or use --binary " + version.major() + "."
-                                + version.minor() + " from .ci/fetch-etcd " + version.major() + "." + version.minor()
+                                + version.minor() + " from "
+                                + EtcdReleases.fetchCommand(version.major() + "." + version.minor())
                         : "install it (Debian: apt-get install etcd-client)");
     }
 

@@ -2,6 +2,7 @@ package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.SearchPath;
+import io.schism.results.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,8 +99,12 @@ public final class EtcdReleases {
 
     /** Returns a hint on how to obtain a release such as {@code 3.7} or {@code 3.7.4}. */
     static String installHint(String versionPrefix) {
-        return "build it with .ci/fetch-etcd " + versionPrefix
-                + " (needs Go), or unpack an official release there as VERSION/etcd";
+        return "install it with " + fetchCommand(versionPrefix);
+    }
+
+    /** Returns the command that installs a release. */
+    static String fetchCommand(String versionPrefix) {
+        return CommandLine.schism(List.of("fetch", "etcd", versionPrefix));
     }
 
     /**

@@ -65,7 +65,7 @@ final class EtcdSnapshots implements SnapshotControl {
                                 .isEmpty())
                         .findFirst()
                         .map(release -> "restoring with --bump-revision needs etcdutl next to " + release.program()
-                                + "; use --binary 3.5 or later from .ci/fetch-etcd"));
+                                + "; use --binary 3.5 or later from " + EtcdReleases.fetchCommand("3.5")));
     }
 
     @Override

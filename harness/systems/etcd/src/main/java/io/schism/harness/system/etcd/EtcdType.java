@@ -70,7 +70,11 @@ public final class EtcdType implements SystemType {
                 - Versions are looked up in `$SCHISM_ETCD_DIR` (default: `~/.cache/schism/etcd`), as `VERSION/etcd` with `etcdctl`
                   and `etcdutl` in the same directory. `--binary 3.7` selects the newest 3.7 release there, and
                   `--binary 3.5.28+` the newest 3.5 release from 3.5.28 on.
-                - `.ci/fetch-etcd 3.7` builds the newest 3.7 release from its Go modules and installs it there. It needs Go and takes a minute or two.
+                - `schism fetch etcd 3.7` installs the latest 3.7 release there, and `schism fetch etcd 3.5.16` that exact one.
+                  It downloads the official archive from GitHub and verifies it against the release's `SHA256SUMS`. A checksum
+                  mismatch is an error. If the download fails and Go is installed, it builds 3.5 or later from Go modules instead.
+                - `schism fetch` honors `https_proxy` (without authentication) and `no_proxy`. With `--mirror URL`, it reads
+                  `URL/vVERSION/SHA256SUMS` and the archive beside it, and finds the latest release in the listing at `URL/`.
                 - With `--env docker`, Schism builds an image from the same binary, on demand or with `./schism images`.
                   `--image NAME` uses any image that contains etcd, and needs no local binary. Without a binary or an
                   image, Schism pulls the official `%s`.
@@ -171,8 +175,8 @@ public final class EtcdType implements SystemType {
                 versions.isEmpty()
                         ? "no second version of etcd in " + releases.directory() + "; "
                                 + EtcdReleases.installHint("3.7")
-                        : "to and from etcd " + String.join(", ", versions)
-                                + "; .ci/fetch-etcd 3.7 builds more (needs Go)"));
+                        : "to and from etcd " + String.join(", ", versions) + "; "
+                                + EtcdReleases.fetchCommand("VERSION") + " installs more"));
         Optional<Path> apiServer = SearchPath.find(API_SERVER);
         findings.add(new DoctorCheck(
                 "api-server",

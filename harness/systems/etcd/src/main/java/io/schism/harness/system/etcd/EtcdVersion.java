@@ -41,7 +41,9 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
             throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
         } catch (IOException e) {
             throw new EnvironmentException(
-                    binary + " cannot be run; install etcd (Debian: apt-get install etcd-server) or give --binary", e);
+                    binary + " cannot be run; install etcd (Debian: apt-get install etcd-server), or run "
+                            + EtcdReleases.fetchCommand("3.7") + " and give --binary 3.7",
+                    e);
         }
         return parse(binary, output);
     }

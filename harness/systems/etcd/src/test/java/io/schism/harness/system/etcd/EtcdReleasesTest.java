@@ -51,7 +51,7 @@ class EtcdReleasesTest {
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("no etcd 3.3 in " + directory)
                 .hasMessageContaining("3.4.23, 3.4.30")
-                .hasMessageContaining("build it with .ci/fetch-etcd 3.3 (needs Go)")
+                .hasMessageContaining("install it with ./schism fetch etcd 3.3")
                 .hasMessageNotContaining("\n");
     }
 
@@ -64,7 +64,7 @@ class EtcdReleasesTest {
         assertThatThrownBy(() -> releases.program("3.5.17+"))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("no etcd 3.5 that is 3.5.17 or newer in " + directory)
-                .hasMessageContaining(".ci/fetch-etcd 3.5 ");
+                .hasMessageContaining("./schism fetch etcd 3.5,");
     }
 
     @Test

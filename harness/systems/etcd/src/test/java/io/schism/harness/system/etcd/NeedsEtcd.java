@@ -11,6 +11,7 @@ public final class NeedsEtcd {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
         assumeTrue(
                 releases.versions().stream().anyMatch(each -> each.startsWith(version + ".")),
-                () -> "needs an etcd " + version + " in " + releases.directory() + " (.ci/fetch-etcd " + version + ")");
+                () -> "needs an etcd " + version + " in " + releases.directory() + " (./schism fetch etcd " + version
+                        + ")");
     }
 }

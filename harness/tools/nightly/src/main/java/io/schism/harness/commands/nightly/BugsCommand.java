@@ -147,7 +147,8 @@ public final class BugsCommand extends Subcommand {
                 ? Optional.empty()
                 : Optional.of(bug.name() + " needs etcd " + String.join(" or ", bug.etcd())
                         + " on the PATH, but found " + found + "; put the directory of "
-                        + bug.etcd().get(0) + " first on the PATH (Debian: .ci/fetch-etcd bookworm unpacks 3.4.23)");
+                        + bug.etcd().get(0) + " first on the PATH (schism fetch " + bug.system() + " "
+                        + bug.etcd().get(0) + " installs it)");
     }
 
     private static void requirePositive(String option, @Nullable Integer number) {

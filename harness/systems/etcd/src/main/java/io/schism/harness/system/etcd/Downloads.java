@@ -1,0 +1,102 @@
+package io.schism.harness.system.etcd;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.commons.compress.utils.IOUtils;
+
+/**
+ * Downloads files over HTTP, through the proxy in {@code https_proxy} or {@code http_proxy} unless {@code no_proxy}
+ * exempts the host. Follows redirects, but never from HTTPS to HTTP. Immutable.
+ */
+final class Downloads {
+    /** Limits every download and unpacked file, so that a faulty server cannot fill the disk. */
+    static final long MAX_FILE_BYTES = 1L << 30;
+
+    private static final int MAX_TEXT_BYTES = 4 << 20;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Map<String, String> environment;
+
+    Downloads(Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
+    }
+
+    String text(URI uri) throws IOException {
+        try (InputStream body = open(uri).getInputStream()) {
+            return new String(body.readNBytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Saves a response. Fails if it is truncated, so that a broken connection is not mistaken for tampering. */
+    void save(URI uri, Path file) throws IOException {
+        HttpURLConnection connection = open(uri);
+        try (InputStream body = connection.getInputStream();
+                OutputStream out = Files.newOutputStream(file)) {
+            long bytes = IOUtils.copyRange(body, MAX_FILE_BYTES, out);
+            if (bytes < connection.getContentLengthLong()) {
+                throw new IOException(
+                        uri + " ended after " + bytes + " of " + connection.getContentLengthLong() + " bytes");
+            }
+        }
+    }
+
+    private HttpURLConnection open(URI uri) throws IOException {
+        URL url = uri.toURL();
+        Optional<Proxy> proxy = proxy(uri);
+        HttpURLConnection connection =
+                (HttpURLConnection) (proxy.isPresent() ? url.openConnection(proxy.get()) : url.openConnection());
+        connection.setRequestProperty("Accept", "*/*");
+        connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+        connection.setReadTimeout((int) IDLE_TIMEOUT.toMillis());
+        int status;
+        try {
+            status = connection.getResponseCode();
+        } catch (IOException e) {
+            String reason = e instanceof UnknownHostException ? "unknown host" : e.getMessage();
+            throw new IOException("cannot reach " + uri.getHost() + ": " + reason, e);
+        }
+        if (status != HttpURLConnection.HTTP_OK) {
+            connection.disconnect();
+            throw new IOException(uri + " returned HTTP " + status);
+        }
+        return connection;
+    }
+
+    private Optional<Proxy> proxy(URI uri) throws IOException {
+        String host = "." + uri.getHost();
+        String variable = uri.getScheme() + "_proxy";
+        String address = variable(variable);
+        boolean exempt = Stream.of(variable("no_proxy").split("[, ]+"))
+                .anyMatch(domain -> domain.equals("*") || host.endsWith("." + domain.replaceFirst("^\\.", "")));
+        if (address.isEmpty() || exempt) {
+            return Optional.empty();
+        }
+        try {
+            URI proxy = URI.create(address.contains("://") ? address : "http://" + address);
+            int port = proxy.getPort() < 0 ? 80 : proxy.getPort();
+            return Optional.of(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(variable + " is not a URL", e); // the value may contain a password
+        }
+    }
+
+    private String variable(String name) {
+        return environment.getOrDefault(name, environment.getOrDefault(name.toUpperCase(Locale.ROOT), ""));
+    }
+}
