@@ -2,6 +2,7 @@ package io.schism.harness.environment.local;
 
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
+import io.schism.harness.environment.process.JvmOptions;
 import io.schism.harness.environment.process.ProcessTable;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.environment.process.Shell;
@@ -88,7 +89,7 @@ final class NodeProcess {
         }
         requireProgram(launch.command().get(0));
         List<String> arguments = new ArrayList<>(List.of(LAUNCHER_MARKER));
-        arguments.addAll(launch.command());
+        arguments.addAll(JvmOptions.withClassData(launch.command(), launch.environment()));
         ProcessBuilder.Redirect toLog = ProcessBuilder.Redirect.appendTo(log.toFile());
         boolean silent = launch.stdioHandler().isEmpty();
         ProcessBuilder builder = silent

@@ -1,0 +1,60 @@
+package io.schism.harness.commands;
+
+import io.schism.harness.system.Warmup;
+import io.schism.nemesis.DaemonThread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ServiceLoader;
+
+/** The main class that the launcher runs to learn which classes belong in the class-data archive. */
+public final class Warmups {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final String HISTORY = """
+            {"type":"invoke","process":0,"f":"write","key":0,"value":1,"time":1000}
+            {"type":"ok","process":0,"f":"write","key":0,"value":1,"time":2000}
+            {"type":"invoke","process":1,"f":"cas","key":0,"value":[1,2],"time":3000}
+            {"type":"info","process":1,"f":"cas","key":0,"value":[1,2],"time":4000}
+            {"type":"invoke","process":0,"f":"write","key":1,"value":1,"time":5000}
+            {"type":"ok","process":0,"f":"write","key":1,"value":1,"time":6000}
+            {"type":"invoke","process":2,"f":"read","key":0,"value":null,"time":7000}
+            {"type":"ok","process":2,"f":"read","key":0,"value":%d,"time":8000}
+            """;
+
+    private Warmups() {}
+
+    /** Runs every {@link Warmup} and halts with status 0, even if one of them fails or hangs. */
+    public static void main(String[] arguments) throws InterruptedException {
+        DaemonThread.start("schism-warmup", Warmups::runAll).join(TIMEOUT.toMillis());
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static void runAll() {
+        run(Warmups::runCommands);
+        ServiceLoader.load(Warmup.class).forEach(Warmups::run);
+    }
+
+    private static void run(Warmup warmup) {
+        try {
+            warmup.run(Files.createTempDirectory("warmup"));
+        } catch (Exception e) {
+            System.err.println("schism: a warm-up failed with " + e);
+        }
+    }
+
+    /** Checks a valid and an invalid history, and parses the options of a test. */
+    private static void runCommands(Path directory) throws IOException {
+        Path valid = Files.writeString(directory.resolve("valid.jsonl"), HISTORY.formatted(2));
+        Path invalid = Files.writeString(directory.resolve("invalid.jsonl"), HISTORY.formatted(3));
+        execute("check", valid.toString());
+        execute("check", "--model", "cas-register", "--json", valid.toString());
+        execute("check", invalid.toString());
+        execute("test", "--help");
+    }
+
+    private static void execute(String... arguments) {
+        Main.commandLine(arguments[0]::equals).execute(arguments);
+    }
+}
