@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.commons.compress.utils.IOUtils;
 
 /**
  * Downloads files over HTTP, through the proxy in {@code https_proxy} or {@code http_proxy} unless {@code no_proxy}
@@ -25,7 +24,7 @@ import org.apache.commons.compress.utils.IOUtils;
  */
 final class Downloads {
     /** Limits every download and unpacked file, so that a faulty server cannot fill the disk. */
-    static final long MAX_FILE_BYTES = 1L << 30;
+    private static final long MAX_FILE_BYTES = 1L << 30;
 
     private static final int MAX_TEXT_BYTES = 4 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -46,13 +45,28 @@ final class Downloads {
     /** Saves a response. Fails if it is truncated, so that a broken connection is not mistaken for tampering. */
     void save(URI uri, Path file) throws IOException {
         HttpURLConnection connection = open(uri);
-        try (InputStream body = connection.getInputStream();
-                OutputStream out = Files.newOutputStream(file)) {
-            long bytes = IOUtils.copyRange(body, MAX_FILE_BYTES, out);
+        try (InputStream body = connection.getInputStream()) {
+            long bytes = copy(body, file);
             if (bytes < connection.getContentLengthLong()) {
                 throw new IOException(
                         uri + " ended after " + bytes + " of " + connection.getContentLengthLong() + " bytes");
             }
+        }
+    }
+
+    /** Copies a stream of limited size to a file, and returns the number of bytes. */
+    static long copy(InputStream in, Path file) throws IOException {
+        try (OutputStream out = Files.newOutputStream(file)) {
+            byte[] buffer = new byte[1 << 16];
+            long total = 0;
+            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                total += read;
+                if (total > MAX_FILE_BYTES) {
+                    throw new IOException(file.getFileName() + " is larger than 1 GiB");
+                }
+                out.write(buffer, 0, read);
+            }
+            return total;
         }
     }
 

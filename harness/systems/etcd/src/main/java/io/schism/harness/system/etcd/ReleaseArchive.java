@@ -17,7 +17,6 @@ import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.ArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
-import org.apache.commons.compress.utils.IOUtils;
 
 /**
  * The archive that the etcd project publishes for one version and platform.
@@ -77,9 +76,7 @@ record ReleaseArchive(String version, String platform) {
             for (ArchiveEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
                 for (String program : EtcdFetcher.PROGRAMS) {
                     if (entry.getName().equals(rootDirectory() + "/" + program)) {
-                        try (OutputStream out = Files.newOutputStream(directory.resolve(program))) {
-                            IOUtils.copyRange(entries, Downloads.MAX_FILE_BYTES, out);
-                        }
+                        Downloads.copy(entries, directory.resolve(program));
                     }
                 }
             }
