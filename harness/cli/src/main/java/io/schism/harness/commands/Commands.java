@@ -12,9 +12,14 @@ import picocli.CommandLine.Command;
 
 /** Finds the subcommands of {@code schism}, without instantiating them. */
 final class Commands {
-    private static final List<Class<? extends Subcommand>> BUILT_IN =
-            List.of(TestCommand.class, CheckCommand.class, DoctorCommand.class,
-FetchCommand.class, ServeCommand.class, CompletionCommand.class, CleanCommand.class);
+    private static final List<Class<? extends Subcommand>> BUILT_IN = List.of(
+            TestCommand.class,
+            CheckCommand.class,
+            DoctorCommand.class,
+            FetchCommand.class,
+            ServeCommand.class,
+            CompletionCommand.class,
+            CleanCommand.class);
 
     private Commands() {}
 

@@ -1,6 +1,7 @@
 package io.schism.harness.commands;
 
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.system.ReleaseFetcher;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code schism fetch}: installs releases of a system under test. */
+@HelpPosition(75)
 @Command(name = "fetch", description = "Download and verify releases of a system, for use with --binary VERSION.")
 final class FetchCommand extends Subcommand {
     @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, as for --system.")

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.ServiceLoader;
 
 /** The main class that the launcher runs to learn which classes belong in the class-data archive. */
@@ -55,6 +56,6 @@ public final class Warmups {
     }
 
     private static void execute(String... arguments) {
-        Main.commandLine(arguments[0]::equals).execute(arguments);
+        Main.commandLineFor(List.of(arguments)).execute(arguments);
     }
 }
