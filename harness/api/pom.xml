@@ -27,10 +27,6 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-results</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
   </dependencies>
 
   <build>

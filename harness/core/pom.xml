@@ -52,18 +52,6 @@
       <artifactId>schism-ssh</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-ratis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-etcd</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-maelstrom</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
     </dependency>
@@ -74,12 +62,6 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
     </dependency>
   </dependencies>
 

@@ -34,11 +34,11 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-support</artifactId>
+      <artifactId>schism-docker</artifactId>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-docker</artifactId>
+      <artifactId>schism-support</artifactId>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>

@@ -28,6 +28,10 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-support</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -3,13 +3,17 @@ package io.schism.junit;
 import io.schism.checkers.Verdict;
 import io.schism.harness.custom.Cluster;
 import io.schism.harness.custom.ClusterTest;
+import io.schism.harness.custom.ProcessCluster;
 import io.schism.harness.run.RunOutcome;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
 import io.schism.nemesis.schedule.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -32,17 +36,17 @@ final class ConsistencyExtension implements InvocationInterceptor {
                 .or(() -> AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ConsistencyTest.class))
                 .orElseThrow();
         Field clusterField = clusterField(context.getRequiredTestClass());
-        Cluster cluster = (Cluster) clusterField.get(method.getTarget().orElse(null));
-        if (cluster == null) {
+        Object system = clusterField.get(method.getTarget().orElse(null));
+        if (system == null) {
             throw new ExtensionConfigurationException(
                     clusterField + " is null; assign the cluster before the test starts");
         }
-        Optional<String> skipReason = cluster.unsupportedReason();
+        Optional<String> skipReason = unsupportedReason(system);
         if (skipReason.isPresent()) {
             throw new TestAbortedException("skipped: " + skipReason.get());
         }
-        ClusterTest test = test(annotation, cluster);
-        if (Modifier.isStatic(clusterField.getModifiers())) {
+        ClusterTest test = test(annotation, system);
+        if (system instanceof Cluster cluster && Modifier.isStatic(clusterField.getModifiers())) {
             startShared(cluster, context.getParent().orElse(context));
             test.running();
         }
@@ -56,8 +60,22 @@ final class ConsistencyExtension implements InvocationInterceptor {
         invocation.proceed();
     }
 
-    private static ClusterTest test(ConsistencyTest annotation, Cluster cluster) {
-        ClusterTest test = ClusterTest.of(cluster)
+    private static Optional<String> unsupportedReason(Object system) {
+        if (system instanceof Cluster cluster) {
+            return cluster.unsupportedReason();
+        }
+        return system instanceof ProcessCluster processes ? processes.unsupportedReason() : Optional.empty();
+    }
+
+    private static ClusterTest testOf(Object system) {
+        if (system instanceof DatabaseProvider provider) {
+            return ClusterTest.ofProvider(provider);
+        }
+        return system instanceof Database database ? ClusterTest.of(database) : ClusterTest.of((Cluster) system);
+    }
+
+    private static ClusterTest test(ConsistencyTest annotation, Object system) {
+        ClusterTest test = testOf(system)
                 .faults(annotation.faults())
                 .rate(annotation.rate())
                 .timeLimit(Durations.parse(annotation.timeLimit())
@@ -81,11 +99,12 @@ final class ConsistencyExtension implements InvocationInterceptor {
     private static Field clusterField(Class<?> testClass) {
         List<Field> fields = ReflectionSupport.findFields(
                 testClass,
-                clusterField -> Cluster.class.isAssignableFrom(clusterField.getType()),
+                field -> Stream.of(Cluster.class, Database.class, DatabaseProvider.class)
+                        .anyMatch(type -> type.isAssignableFrom(field.getType())),
                 HierarchyTraversalMode.BOTTOM_UP);
         if (fields.size() != 1) {
             throw new ExtensionConfigurationException(testClass.getSimpleName() + " has " + fields.size()
-                    + " fields of type Cluster; a consistency test needs exactly one");
+                    + " fields of type Cluster, Database or DatabaseProvider; a consistency test needs exactly one");
         }
         fields.get(0).setAccessible(true);
         return fields.get(0);

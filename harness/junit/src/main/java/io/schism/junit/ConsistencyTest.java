@@ -2,6 +2,8 @@ package io.schism.junit;
 
 import io.schism.harness.custom.Cluster;
 import io.schism.harness.custom.ClusterTest;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -15,9 +17,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Runs a consistency test against your own cluster, under load and faults. On a method, this annotation declares a
  * test. On a class, it applies to every method annotated with {@link Test}.
  *
- * <p>The test class must have exactly one field of type {@link Cluster}. A static field is started once and shared by
- * all tests of the class; an instance field is started for each test. The method body runs afterwards, and only if the
- * verdict is valid.
+ * <p>The test class must have exactly one field that is a {@link Database} (such as a {@code ProcessCluster}), a
+ * {@link DatabaseProvider} or a {@link Cluster}. Each test starts new nodes, except that a {@code Cluster} in a static
+ * field is started once and shared by all tests of the class. The method body runs afterwards, and only if the verdict
+ * is valid.
  *
  * <pre>{@code
  * class MyStoreTest {

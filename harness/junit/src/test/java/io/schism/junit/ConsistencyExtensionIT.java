@@ -59,7 +59,7 @@ class ConsistencyExtensionIT {
     }
 
     static class WithSetting {
-        final Cluster cluster = new ProcessCluster() {
+        final ProcessCluster cluster = new ProcessCluster() {
             @Override
             protected Map<String, String> settings() {
                 return Map.of("colour", "blue");

@@ -17,7 +17,6 @@ import io.schism.nemesis.target.Control;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
  * valid ones.
  */
 public final class FaultCatalog {
-    private static volatile ClassLoader providers = FaultCatalog.class.getClassLoader();
 
     private final List<FaultFamily> families;
 
@@ -42,23 +40,20 @@ public final class FaultCatalog {
         }
     }
 
-    /**
-     * Sets the class loader in which {@link #standard} looks for {@link FaultProvider}s. The loader's parent must be
-     * able to load the classes on the application's class path.
-     */
-    public static void findProvidersIn(ClassLoader loader) {
-        providers = loader;
+    /** Returns the catalog of the built-in faults. */
+    public static FaultCatalog standard() {
+        return standardWith(List.of());
     }
 
-    /** Returns the catalog of the built-in faults and those of every {@link FaultProvider}. */
-    public static FaultCatalog standard() {
+    /** Returns the catalog of the built-in faults, followed by those of the providers. */
+    public static FaultCatalog standardWith(List<FaultProvider> providers) {
         List<FaultFamily> families = new ArrayList<>();
         families.addAll(NetworkFaults.families());
         families.addAll(ProcessFaults.families());
         families.addAll(ClockFaults.families());
         families.addAll(DiskFaults.families());
         families.addAll(OperatorFaults.families());
-        ServiceLoader.load(FaultProvider.class, providers).forEach(provider -> families.addAll(provider.families()));
+        providers.forEach(provider -> families.addAll(provider.families()));
         return new FaultCatalog(families);
     }
 

@@ -1,7 +1,9 @@
 /**
- * Systems under test. A {@link io.schism.harness.system.SystemType} describes a system and creates a
- * {@link io.schism.harness.system.TestedSystem}, which defines how to start nodes, check their health, find the leader
- * and connect clients. {@link io.schism.harness.system.OperatorClient} sends administrative requests.
+ * The API that every system under test implements, built-in or not. Start at
+ * {@link io.schism.harness.system.Database}, which starts nodes and connects to them, and
+ * {@link io.schism.harness.system.DatabaseProvider}, which names a system and declares its settings. Every other
+ * interface in this package is an optional capability of one of the two, which the harness finds with
+ * {@code instanceof}.
  */
 @NullMarked
 package io.schism.harness.system;

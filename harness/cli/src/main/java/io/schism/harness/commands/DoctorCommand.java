@@ -9,7 +9,6 @@ import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.ssh.SshHosts;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.run.RunConfiguration;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
@@ -60,7 +59,7 @@ final class DoctorCommand extends Subcommand {
         if (environment != null || !hosts.isEmpty()) {
             validateEnvironment();
         }
-        Doctor doctor = new Doctor(Optional.ofNullable(program), hosts);
+        Doctor doctor = new Doctor(plugins(), Optional.ofNullable(program), hosts);
         List<DoctorCheck> machine = hosts.isEmpty() ? doctor.machine() : SshHosts.check(hosts);
         if (json) {
             print(out, hosts.isEmpty() ? "this machine" : "machines", machine);
@@ -90,6 +89,7 @@ final class DoctorCommand extends Subcommand {
     private void validateEnvironment() {
         try {
             var unused = RunConfiguration.builder()
+                    .plugins(plugins())
                     .environment(Objects.requireNonNullElse(environment, "ssh"))
                     .hosts(hosts)
                     .build();
@@ -105,7 +105,7 @@ final class DoctorCommand extends Subcommand {
             boolean available = hosts.isEmpty()
                     ? machine.stream().anyMatch(finding -> finding.name().equals(target) && finding.passed())
                     : machine.stream().allMatch(DoctorCheck::passed);
-            for (String system : available ? Systems.names() : List.<String>of()) {
+            for (String system : available ? plugins().systemNames() : List.<String>of()) {
                 faults.put(target + " " + system, doctor.faults(target, system));
             }
         }

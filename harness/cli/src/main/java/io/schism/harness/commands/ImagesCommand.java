@@ -4,9 +4,10 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.DatabaseProvider;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,15 +55,19 @@ public final class ImagesCommand extends Subcommand {
         }
         if (harness) {
             Map<String, Path> programs = new TreeMap<>();
-            Systems.all().forEach(type -> programs.putAll(type.harnessImageBinaries()));
+            plugins()
+                    .systems()
+                    .forEach(type -> programs.putAll(Binaries.of(type).harnessImageBinaries()));
             out.println(images.harness(Main.class, programs));
             out.flush();
             return ExitCode.VALID.number();
         }
         if (!list) {
             images.sidecar();
-            for (SystemType type : Systems.all()) {
-                type.images(programs, out::println).forEach(images::buildIfMissing);
+            for (DatabaseProvider type : plugins().systems()) {
+                Binaries.of(type)
+                        .packagings(programs, out::println)
+                        .forEach(packaging -> images.buildIfMissing(ImageSpec.of(type.name(), packaging)));
             }
         }
         show(out, "have", images.list());

@@ -200,6 +200,7 @@ public final class MaelstromCommand extends Subcommand {
         private RunOptions options() {
             int number = nodeCount != null ? nodeCount : Math.max(node.size(), nodes.size());
             RunOptions options = new RunOptions()
+                    .plugins(plugins())
                     .system("maelstrom")
                     .program(program.getParent() == null ? "./" + program : program.toString())
                     .workload(workload)

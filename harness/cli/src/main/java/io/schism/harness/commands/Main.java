@@ -4,8 +4,9 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.SafeWriter;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.custom.OwnSystems;
+import io.schism.harness.custom.UserPlugins;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.Heap;
 import io.schism.harness.run.Version;
 import io.schism.nemesis.schedule.Durations;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,7 +42,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Main.Versions.class,
         description = "Split your cluster, then check its history.",
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
-public final class Main implements Runnable {
+public final class Main implements Runnable, Subcommand.Root {
 
     /** Environment variable that enables stack traces for unexpected errors. */
     private static final String TRACE = "SCHISM_TRACE";
@@ -52,7 +54,14 @@ public final class Main implements Runnable {
     /** Global options, which are passed on to child processes. */
     private List<String> globalOptions = List.of();
 
+    private Optional<Plugins> userPlugins = Optional.empty();
+
     private Main() {}
+
+    @Override
+    public Plugins plugins() {
+        return userPlugins.orElseGet(Plugins::installed);
+    }
 
     @Option(
             names = "--plugin",
@@ -64,7 +73,7 @@ public final class Main implements Runnable {
             })
     void with(String path) {
         try {
-            OwnSystems.install(path);
+            userPlugins = Optional.of(UserPlugins.load(path));
             globalOptions = List.of("--plugin", path);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

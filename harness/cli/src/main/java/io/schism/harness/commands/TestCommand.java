@@ -51,7 +51,7 @@ final class TestCommand extends Subcommand {
         List<String> command = new ArrayList<>(List.of("./schism"));
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         return new RunSeries(out(), err(), json, repeat)
-                .execute(run, command, isSpecified("--seed"), this::rejectIgnoredOptions);
+                .execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);
     }
 
     private void rejectIgnoredOptions(RunConfiguration configuration) {

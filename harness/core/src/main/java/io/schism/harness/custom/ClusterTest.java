@@ -5,17 +5,21 @@ import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.SystemWorkloads;
 import io.schism.results.report.ConsoleSummary;
+import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 
 /**
- * Configures and runs one test of a user-defined {@link Cluster}.
+ * Configures and runs one test of your own system: a {@link ProcessCluster}, any other {@link Database}, or a
+ * {@link Cluster}.
  *
  * <pre>{@code
  * ClusterTest.of(new MyCluster())
@@ -31,34 +35,52 @@ import java.util.Random;
 public final class ClusterTest {
     private static final int SEEDS = 1_000_000;
 
-    private final Cluster cluster;
+    private DatabaseProvider system;
     private final RunOptions options = RunConfiguration.builder()
             .runs(Path.of("target", "schism"))
             .rate(100)
             .faults("none");
     private final Map<String, String> settings = new LinkedHashMap<>();
-    private Specification specification = Specification.named("register");
+    private Specification specification;
     private Duration timeLimit = Duration.ofSeconds(10);
     private long seed = 1L + new Random().nextInt(SEEDS);
-    private boolean runs;
 
-    private ClusterTest(Cluster cluster) {
-        this.cluster = Objects.requireNonNull(cluster, "cluster");
+    private ClusterTest(DatabaseProvider system) {
+        this.system = system;
+        this.specification = specificationOf(
+                system, SystemWorkloads.of(system).workloads().get(0).name());
     }
 
     /** Creates a test that starts the cluster before the run and stops it afterwards. */
     public static ClusterTest of(Cluster cluster) {
-        return new ClusterTest(cluster);
+        return new ClusterTest(ClusterProvider.of(cluster, false));
+    }
+
+    /** Creates a test whose nodes Schism starts as local processes. */
+    public static ClusterTest of(Database database) {
+        return ofProvider(database instanceof DatabaseProvider provider ? provider : PlainProvider.of(() -> database));
+    }
+
+    /** Creates a test of the provider's system, whose nodes Schism starts as local processes. */
+    public static ClusterTest ofProvider(DatabaseProvider provider) {
+        return new ClusterTest(provider);
+    }
+
+    private static Specification specificationOf(DatabaseProvider system, String name) {
+        SessionWorkload workload = SystemWorkloads.named(system, name);
+        return ClientWorkloads.usesOperations(workload) && Specification.NAMES.contains(name)
+                ? Specification.named(name)
+                : prefix -> workload;
     }
 
     /**
-     * Selects the workload: {@code register}, {@code set}, {@code counter}, {@code append}, {@code wr},
-     * {@code unique-ids} or {@code fencing}. {@link ClusterClient} lists the operations of each.
+     * Selects the workload. {@link ClusterClient} lists those that every client can run; others need the matching
+     * {@linkplain Database#capabilities capabilities}.
      *
-     * @throws IllegalArgumentException for any other name
+     * @throws IllegalArgumentException if the name is unknown
      */
     public ClusterTest workload(String name) {
-        this.specification = Specification.named(name);
+        this.specification = specificationOf(system, name);
         return this;
     }
 
@@ -78,18 +100,22 @@ public final class ClusterTest {
     }
 
     /**
-     * Selects the faults to inject. A {@link ProcessCluster} supports everything that {@code ./schism test --faults}
-     * accepts. Other clusters support {@code kill}, {@code pause} and {@code partition} if they implement the required
-     * methods.
+     * Selects the faults to inject. A {@link Database} supports everything that {@code ./schism test --faults} accepts.
+     * A {@link Cluster} supports {@code kill}, {@code pause} and {@code partition} if it is {@link Killable},
+     * {@link Pausable} or {@link Partitionable}.
      *
-     * @throws IllegalArgumentException if a fault is unsupported or a required method is not implemented
+     * @throws IllegalArgumentException if a {@link Cluster} does not support a fault
      */
     public ClusterTest faults(String... names) {
-        options.faults(CustomFaults.validate(cluster, List.of(names)));
+        if (system instanceof ClusterProvider cluster) {
+            options.faults(cluster.faults(List.of(names)));
+        } else {
+            options.faults(names.length == 0 ? "none" : String.join(",", names));
+        }
         return this;
     }
 
-    /** Overrides one of the {@link ProcessCluster#settings}. The run rejects unknown names. */
+    /** Overrides one of the system's settings. The run rejects unknown names. */
     public ClusterTest set(String name, String value) {
         settings.put(name, value);
         return this;
@@ -125,9 +151,11 @@ public final class ClusterTest {
         return this;
     }
 
-    /** Declares that the cluster is already running, so the test neither starts nor stops it. */
+    /** Declares that a {@link Cluster} is already running, so the test neither starts nor stops it. */
     public ClusterTest running() {
-        this.runs = true;
+        if (system instanceof ClusterProvider cluster) {
+            system = ClusterProvider.of(cluster.cluster(), true);
+        }
         return this;
     }
 
@@ -135,11 +163,17 @@ public final class ClusterTest {
     public RunOutcome run() {
         // A long-running cluster still holds the keys of earlier runs, which may have used the same seed.
         String prefix = "run" + seed + "." + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
-        CustomType system = CustomType.of(cluster, List.of(specification.workload(prefix)), runs);
+        SessionWorkload workload = specification.workload(prefix);
+        if (system instanceof ClusterProvider cluster
+                && cluster.alreadyRunning()
+                && !ClientWorkloads.usesOperations(workload)) {
+            throw new IllegalArgumentException("workload (" + workload.name()
+                    + ") needs an empty cluster; start the cluster for each test instead of sharing it");
+        }
         return new TestRun(
                         options.system(system)
                                 .settings(settings)
-                                .nodes(cluster.nodes())
+                                .workload(workload)
                                 .timeLimit(timeLimit)
                                 .seed(seed)
                                 .build(),

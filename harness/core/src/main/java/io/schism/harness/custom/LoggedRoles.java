@@ -1,7 +1,7 @@
 package io.schism.harness.custom;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.system.TestedSystem.RoleChange;
+import io.schism.harness.system.LogPatterns.RoleChange;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.results.RoleChange.Role;
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LoggedRoles {
     private static final String TERM = "term";
     private static final int MAX_READ_BYTES = 1 << 24;
+    private static final int MAX_TAIL_LINES = 100_000;
 
     private final Map<Role, Pattern> patterns = new EnumMap<>(Role.class);
     private final Map<Node, Log> logs = new HashMap<>();
@@ -66,7 +67,7 @@ final class LoggedRoles {
     synchronized void onStart(Node node) {
         Log log = logs.get(node);
         if (log != null && environment != null) {
-            environment.liveLog(node).ifPresent(log::read);
+            log.read(environment, node);
             log.last = null;
         }
     }
@@ -77,11 +78,9 @@ final class LoggedRoles {
         Optional<Node> leader = Optional.empty();
         long highestTerm = -1;
         for (Node node : isEmpty() ? List.<Node>of() : nodes) {
-            environment
-                    .liveLog(node)
-                    .ifPresent(log ->
-                            logs.computeIfAbsent(node, unread -> new Log()).read(log));
-            RoleChange last = logs.getOrDefault(node, new Log()).last;
+            Log log = logs.computeIfAbsent(node, unread -> new Log());
+            log.read(environment, node);
+            RoleChange last = log.last;
             if (last != null
                     && last.role() == Role.LEADER
                     && last.term() > highestTerm
@@ -98,16 +97,32 @@ final class LoggedRoles {
         private long read;
         private @Nullable RoleChange last;
 
-        void read(Path log) {
+        /** The most recent tail, in an environment without live log files. */
+        private String tail = "";
+
+        void read(Environment source, Node node) {
+            source.liveLog(node).ifPresentOrElse(this::read, () -> readTail(source.logTail(node, MAX_TAIL_LINES)));
+        }
+
+        private void readTail(String current) {
+            if (!tail.startsWith(current)) { // a shorter text is an incomplete read
+                parseLines(current.startsWith(tail) ? current.substring(tail.length()) : current);
+                tail = current;
+            }
+        }
+
+        private void parseLines(String text) {
+            text.lines().forEach(line -> parse(line).ifPresent(roleChange -> last = roleChange));
+        }
+
+        private void read(Path log) {
             try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
                 byte[] bytes = new byte[Math.toIntExact(Math.min(MAX_READ_BYTES, Math.max(0, file.length() - read)))];
                 file.seek(read);
                 file.readFully(bytes);
                 String text = new String(bytes, StandardCharsets.ISO_8859_1);
                 int completeLength = text.lastIndexOf('\n') + 1;
-                text.substring(0, completeLength)
-                        .lines()
-                        .forEach(line -> parse(line).ifPresent(roleChange -> last = roleChange));
+                parseLines(text.substring(0, completeLength));
                 read += completeLength;
             } catch (IOException e) {
                 // The node has written nothing yet.

@@ -16,6 +16,7 @@ import java.util.Enumeration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -102,42 +103,52 @@ final class PluginClassLoader extends URLClassLoader {
     }
 
     /**
-     * Returns the plug-in's concrete {@link Cluster} classes that have a no-argument constructor.
+     * Returns the plug-in's concrete classes that match the filter and have a no-argument constructor.
      *
      * @throws IllegalArgumentException if there are none and some class failed to load
      */
-    List<Class<? extends Cluster>> clusters() {
-        List<Class<? extends Cluster>> clusters = new ArrayList<>();
+    List<Class<?>> instantiable(Predicate<Class<?>> filter) {
+        List<Class<?>> found = new ArrayList<>();
         List<String> loadErrors = new ArrayList<>();
         for (Path entry : pluginEntries) {
-            for (String name : names(entry)) {
+            for (String name : read(entry, PluginClassLoader::classNamesUnder)) {
                 try {
                     Class<?> type = Class.forName(name, false, this);
-                    if (Cluster.class.isAssignableFrom(type)
+                    if (filter.test(type)
                             && !Modifier.isAbstract(type.getModifiers())
                             && Stream.of(type.getDeclaredConstructors())
                                     .anyMatch(constructor -> constructor.getParameterCount() == 0)) {
-                        clusters.add(type.asSubclass(Cluster.class));
+                        found.add(type);
                     }
                 } catch (ClassNotFoundException | LinkageError e) {
                     loadErrors.add(name + " cannot be loaded (" + e + ")");
                 }
             }
         }
-        if (clusters.isEmpty() && !loadErrors.isEmpty()) {
-            throw new IllegalArgumentException("--plugin contains no usable Cluster class: " + loadErrors.get(0)
+        if (found.isEmpty() && !loadErrors.isEmpty()) {
+            throw new IllegalArgumentException("--plugin contains no usable system: " + loadErrors.get(0)
                     + "; put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies");
         }
-        return clusters;
+        return found;
     }
 
-    private static List<String> names(Path entry) {
+    /** Returns whether the plug-in's own code has a {@code META-INF/services} directory. */
+    boolean listsServices() {
+        return pluginEntries.stream().anyMatch(entry -> read(entry, root -> Files.isDirectory(root.resolve(SERVICES))));
+    }
+
+    private interface RootReader<T> {
+        T read(Path root) throws IOException;
+    }
+
+    /** Reads the root directory of a class directory or jar. */
+    private static <T> T read(Path entry, RootReader<T> reader) {
         try {
             if (Files.isDirectory(entry)) {
-                return classNamesUnder(entry);
+                return reader.read(entry);
             }
             try (FileSystem jar = FileSystems.newFileSystem(entry)) {
-                return classNamesUnder(jar.getPath("/"));
+                return reader.read(jar.getPath("/"));
             }
         } catch (IOException e) {
             throw new IllegalArgumentException(

@@ -1,20 +1,47 @@
 package io.schism.harness.custom;
 
+import io.schism.harness.disk.DataFiles;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.system.Administration;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.DataLayout;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Lifecycle;
+import io.schism.harness.system.LogPatterns;
+import io.schism.harness.system.Membership;
+import io.schism.harness.system.NodeRequirements;
+import io.schism.harness.system.Packaged;
+import io.schism.harness.system.Settings;
+import io.schism.harness.system.SystemOptions;
+import io.schism.harness.system.SystemWorkloads;
+import io.schism.harness.system.TestDefaults;
+import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.target.AdminControl;
+import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
-import java.io.IOException;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.Session;
 import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster whose nodes are local processes. Subclasses implement {@link #command} and {@link #client}. Schism starts
- * the nodes, assigns their ports and directories, and can inject all process faults: kills, pauses, CPU throttling,
- * partitions and other network faults, clock faults, disk faults and power loss.
+ * A base class for a system whose nodes are processes. Subclasses implement {@link #command} and {@link #client}.
+ * Schism starts the nodes, assigns their ports and directories, and injects the faults of the environment: kills,
+ * pauses, CPU throttling, partitions and other network faults, clock faults, disk faults and power loss.
  *
  * <pre>{@code
  * public class MyStore extends ProcessCluster {
@@ -30,25 +57,59 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Do not override the fault methods of {@link Cluster}, such as {@link #kill} and {@link #cut}. They would never be
- * called, so a run refuses such a class.
+ * <p>This class is a {@link Database} and its own {@link DatabaseProvider}, so a subclass can implement any of their
+ * optional interfaces, such as {@link Packaged} for containers and SSH hosts. It can also implement these simpler ones:
+ * {@link LeaderQuery}, {@link Reconfigurable}, {@link LeadershipTransfer}, {@link SnapshotTrigger} and
+ * {@link ReplicaState}.
  *
- * <p>Each run starts new nodes with empty data directories. Implementations must be thread-safe.
+ * <p>An instance serves one run at a time. Each run starts new nodes with empty data directories. Implementations must
+ * be thread-safe.
  */
-public abstract class ProcessCluster implements Cluster {
-    private volatile @Nullable Environment environment;
+public abstract class ProcessCluster
+        implements Database,
+                DatabaseProvider,
+                TestDefaults,
+                SystemWorkloads,
+                Lifecycle,
+                NodeRequirements,
+                DataLayout,
+                LogPatterns,
+                Leadership,
+                Membership,
+                Administration {
     private volatile Map<String, String> overrides = Map.of();
-    /** The client ports of the started nodes, by node name. */
-    private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
+    private volatile @Nullable ProcessRun run;
 
     /**
-     * Returns the command line of a node. Called on every start. The node inherits the working directory of this JVM,
-     * and its output goes to its log in the run directory.
+     * Returns the command line of a node. Called in the harness on every start. A local node inherits the working
+     * directory of this JVM. Its output goes to its log in the run directory.
      *
      * @param node the node to start
      * @param all all nodes, including {@code node}
      */
     protected abstract List<String> command(ProcessNode node, List<ProcessNode> all) throws Exception;
+
+    /**
+     * Returns a new, unopened client. Each logical process of a run gets its own. To enable more workloads, let the
+     * client implement typed interfaces, such as {@link io.schism.workloads.client.KeyValue}, and list them in
+     * {@link #clientCapabilities}.
+     */
+    public abstract ClusterClient client();
+
+    /** Returns the interfaces of the {@link #client} that workloads may use; only {@link ClusterClient} by default. */
+    protected Set<Class<?>> clientCapabilities() {
+        return Set.of(ClusterClient.class);
+    }
+
+    /** Returns the default number of nodes; 3 by default. */
+    public int nodes() {
+        return 3;
+    }
+
+    /** Returns the number of peer ports per node; 1 by default. */
+    protected int peerPorts() {
+        return 1;
+    }
 
     /** Returns environment variables to add to those that the node inherits. Empty by default. */
     protected Map<String, String> environment(ProcessNode node) {
@@ -60,27 +121,9 @@ public abstract class ProcessCluster implements Cluster {
         return Map.of();
     }
 
-    /**
-     * Returns the value of one of the {@link #settings} in this run.
-     *
-     * @throws IllegalArgumentException if there is no such setting
-     */
-    public final String setting(String name) {
-        String defaultValue = settings().get(name);
-        if (defaultValue == null) {
-            throw new IllegalArgumentException(
-                    "unknown setting " + name + "; declare it with a default value in settings()");
-        }
-        return overrides.getOrDefault(name, defaultValue);
-    }
-
-    final void set(Map<String, String> values) {
-        overrides = Map.copyOf(values);
-    }
-
-    /** Returns the number of peer ports per node; 1 by default. */
-    protected int peerPorts() {
-        return 1;
+    /** Checks whether a node serves requests. The default checks that its client port accepts connections. */
+    public boolean ready(String node) throws Exception {
+        return run().accepts(new Node(node));
     }
 
     /**
@@ -93,72 +136,8 @@ public abstract class ProcessCluster implements Cluster {
     }
 
     /**
-     * Returns this node's view of the membership as advertised addresses ({@link ProcessNode#advertisedAddress}).
-     * Required, with {@link #roles} and {@link #changeMembers}, for the {@code membership}, {@code wipe} and
-     * {@code corrupt-file} faults.
-     */
-    public List<String> members(String node) throws Exception {
-        throw new UnsupportedOperationException("members");
-    }
-
-    /**
-     * Replaces the membership in one step and waits for the change to complete. New members are already running with an
-     * empty membership.
-     *
-     * @param leader the node to send the request to
-     */
-    public void changeMembers(String leader, List<ProcessNode> members) throws Exception {
-        throw new UnsupportedOperationException("changeMembers");
-    }
-
-    /** Transfers leadership to another node. Required, with {@link #roles}, for the {@code leadership} fault. */
-    public void transferLeadership(String leader, ProcessNode next) throws Exception {
-        throw new UnsupportedOperationException("transferLeadership");
-    }
-
-    /** Triggers a snapshot and returns the node's response. Required for the {@code maintenance:snapshot} fault. */
-    public String takeSnapshot(String node) throws Exception {
-        throw new UnsupportedOperationException("takeSnapshot");
-    }
-
-    /**
-     * Returns the log index and state hash of a replica. All replicas must be equal at the end of the run. Called once
-     * per second, so the hash should be cheap. Replicas are not compared by default.
-     */
-    public StateHash stateHash(String node) throws Exception {
-        Copy copy = copy(node);
-        return new StateHash(copy.position(), copy.digest());
-    }
-
-    /**
-     * The state of one replica.
-     *
-     * @param logIndex the log index, which increases with every change and is equal on all nodes after the same change
-     * @param hash a hash of the state at exactly this index
-     */
-    public record StateHash(long logIndex, long hash) {}
-
-    /**
-     * Former name of {@link #stateHash}, which calls this method unless it is overridden.
-     *
-     * @deprecated override {@link #stateHash} instead
-     */
-    @Deprecated
-    public Copy copy(String node) throws Exception {
-        throw new UnsupportedOperationException("stateHash");
-    }
-
-    /**
-     * Former name of {@link StateHash}.
-     *
-     * @deprecated use {@link StateHash} instead
-     */
-    @Deprecated
-    public record Copy(long position, long digest) {}
-
-    /**
      * Returns patterns for the Raft log files in {@link ProcessNode#data}, such as {@code "glob:log/*.log"}. Required,
-     * with {@link #snapshotFiles}, for the {@code corrupt-file} fault. Empty by default.
+     * with {@link Reconfigurable}, for the {@code corrupt-file} fault. Empty by default.
      */
     protected List<String> logFiles() {
         return List.of();
@@ -167,6 +146,25 @@ public abstract class ProcessCluster implements Cluster {
     /** Returns patterns for the snapshot files, in the syntax of {@link #logFiles}. */
     protected List<String> snapshotFiles() {
         return List.of();
+    }
+
+    /** Returns why the system cannot run on this machine. JUnit tests are skipped with it. Empty by default. */
+    public Optional<String> unsupportedReason() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the value of one of the {@link #settings} in this run.
+     *
+     * @throws IllegalArgumentException if there is no such setting
+     */
+    public final String setting(String name) {
+        String value = overrides.getOrDefault(name, settings().get(name));
+        if (value == null) {
+            throw new IllegalArgumentException(
+                    "unknown setting " + name + "; declare it with a default value in settings()");
+        }
+        return value;
     }
 
     /**
@@ -179,61 +177,53 @@ public abstract class ProcessCluster implements Cluster {
                 : System.getProperty("java.class.path");
     }
 
-    /**
-     * Returns the client {@code host:port} of the node passed to {@link ClusterClient#open}. Available only during a
-     * run.
-     */
+    /** Returns the {@code host:port} at which clients reach a node. Available only during a run. */
     public final String address(String node) {
-        Environment running = environment;
-        if (running == null) {
-            throw new IllegalStateException("node addresses are available only during a run");
-        }
-        InetSocketAddress address = running.clientAddress(new Node(node));
+        InetSocketAddress address = run().environment().clientAddress(new Node(node));
         return address.getHostString() + ":" + address.getPort();
     }
 
-    /** Returns the number of nodes; 3 by default. */
+    // The remaining methods implement the API with those above.
+
     @Override
-    public int nodes() {
-        return 3;
+    public String name() {
+        return Database.super.name();
     }
 
-    /** Checks whether a node serves requests. The default checks that its client port accepts connections. */
     @Override
-    public boolean ready(String node) throws Exception {
-        return accepts(node);
+    public List<Parameter<?>> parameters() {
+        return new TreeMap<>(settings())
+                .entrySet().stream()
+                        .<Parameter<?>>map(
+                                each -> Parameter.text(each.getKey(), each.getValue(), "A setting of " + name() + "."))
+                        .toList();
     }
 
-    /** Checks whether a node has been started and accepts client connections. */
-    final boolean accepts(String node) {
-        Integer port = clientPorts.get(node);
-        if (port == null) {
-            return false;
+    @Override
+    public final Database create(SystemOptions options) {
+        unsupportedReason().ifPresent(reason -> {
+            throw new EnvironmentException(name() + " cannot run here: " + reason);
+        });
+        if (this instanceof Cluster) {
+            throw new IllegalArgumentException(getClass().getSimpleName() + " is also a Cluster, but Schism starts the"
+                    + " nodes and injects the faults of a ProcessCluster itself; use only one of the two");
         }
-        try (Socket socket = new Socket(ProcessNode.HOST, port)) {
-            return socket.isConnected();
-        } catch (IOException refused) {
-            return false;
-        }
+        overrides = Settings.of(parameters(), options.settings()).all();
+        run = new ProcessRun(this);
+        return this;
     }
 
-    /** Does nothing, because the harness starts the nodes. */
+    /** Makes the addresses of the nodes available. An override must call this method. */
     @Override
-    public final void start() {}
-
-    /** Does nothing, because the harness stops the nodes. */
-    @Override
-    public final void stop() {}
-
-    final void attach(Environment runEnvironment) {
-        environment = runEnvironment;
+    public void prepare(Environment environment, Path runDirectory) {
+        run().attach(environment);
     }
 
-    /** Calls {@link #command} and wraps any exception in an {@link EnvironmentException}. */
-    final List<String> commandLine(ProcessNode node, List<ProcessNode> all) {
-        clientPorts.put(node.name(), node.clientPort());
+    @Override
+    public LaunchSpec launch(NodeConfig config, List<NodeConfig> all) {
+        ProcessNode node = run().starting(config);
         try {
-            return command(node, all);
+            return new LaunchSpec(command(node, all.stream().map(run()::node).toList()), environment(node));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while starting " + node.name(), e);
@@ -241,5 +231,88 @@ public abstract class ProcessCluster implements Cluster {
             throw new EnvironmentException(
                     getClass().getSimpleName() + ".command() failed for " + node.name() + ": " + e, e);
         }
+    }
+
+    @Override
+    public final boolean ready(ClientContext context) {
+        return UserCalls.tryCall(() -> ready(context.node().name()), context.timeout())
+                .orElse(false);
+    }
+
+    @Override
+    public Session connect(ClientContext context) {
+        List<Replica> replica = this instanceof ReplicaState state
+                ? List.of(new HashedReplica(state, context.node(), context.timeout()))
+                : List.of();
+        return UserCalls.session(client(), context, replica);
+    }
+
+    @Override
+    public Set<Class<?>> capabilities() {
+        Set<Class<?>> all = new HashSet<>(clientCapabilities());
+        if (this instanceof ReplicaState) {
+            all.add(Replica.class);
+        }
+        return Set.copyOf(all);
+    }
+
+    @Override
+    public List<SessionWorkload> workloads() {
+        return ClientWorkloads.of(capabilities());
+    }
+
+    @Override
+    public List<SessionWorkload> nightlyWorkloads() {
+        return ClientWorkloads.nightly(capabilities());
+    }
+
+    @Override
+    public final int defaultNodeCount() {
+        return nodes();
+    }
+
+    @Override
+    public final int tcpPeerPorts() {
+        return peerPorts();
+    }
+
+    @Override
+    public DataFiles dataFiles() {
+        return new DataFiles(logFiles(), snapshotFiles());
+    }
+
+    @Override
+    public Optional<RoleChange> parseRoleChange(String logLine) {
+        return run().roles().parse(logLine);
+    }
+
+    @Override
+    public Optional<Node> leader(Environment environment, Duration timeout) {
+        return knowsLeader()
+                ? run().leader(environment, environment.nodes(), timeout)
+                : Leadership.firstReadyNode(this).leader(environment, timeout);
+    }
+
+    @Override
+    public boolean knowsLeader() {
+        return this instanceof LeaderQuery || !roles().isEmpty();
+    }
+
+    @Override
+    public MembershipControl membership(Environment environment) {
+        return run().operator(environment).membership();
+    }
+
+    @Override
+    public AdminControl admin(Environment environment) {
+        return run().operator(environment);
+    }
+
+    private ProcessRun run() {
+        ProcessRun current = run;
+        if (current == null) {
+            throw new IllegalStateException("the nodes of " + name() + " exist only during a run");
+        }
+        return current;
     }
 }

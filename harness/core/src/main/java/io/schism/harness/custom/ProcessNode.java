@@ -3,6 +3,7 @@ package io.schism.harness.custom;
 import io.schism.harness.environment.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The name, ports and data directory of one {@link ProcessCluster} node.
@@ -12,9 +13,11 @@ import java.util.List;
  * @param clientPort the port to listen on for clients
  * @param peerPorts the ports to listen on for peers
  * @param advertisedPorts for each peer port, the port that peers connect to; network faults are injected there
- * @param data the absolute path of the data directory, which starts empty and survives a kill
+ * @param data the absolute path of the data directory where the node runs; it starts empty and survives a kill
  * @param joins whether the node joins a running cluster instead of bootstrapping one; it must then start with an empty
- *     membership and wait for {@link ProcessCluster#changeMembers} to add it
+ *     membership and wait for {@link Reconfigurable#changeMembers} to add it
+ * @param host the address to listen on, which is not the loopback address in a container or on an SSH host
+ * @param advertisedHost the address that peers connect to
  */
 @SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency
 public record ProcessNode(
@@ -24,37 +27,74 @@ public record ProcessNode(
         List<Integer> peerPorts,
         List<Integer> advertisedPorts,
         String data,
-        boolean joins) {
-    /** The address to which all ports are bound. */
+        boolean joins,
+        String host,
+        String advertisedHost) {
+    /** The {@link #host} of every local node. */
     public static final String HOST = "127.0.0.1";
 
-    static ProcessNode of(NodeConfig site, boolean joins) {
-        String name = site.node().name();
+    /** Describes a local node. */
+    public ProcessNode(
+            String name,
+            int number,
+            int clientPort,
+            List<Integer> peerPorts,
+            List<Integer> advertisedPorts,
+            String data,
+            boolean joins) {
+        this(name, number, clientPort, peerPorts, advertisedPorts, data, joins, HOST, HOST);
+    }
+
+    static ProcessNode of(NodeConfig config, int peerPortCount, boolean joins) {
+        String name = config.node().name();
+        int number = Integer.parseInt(name.substring(1));
+        if (isProxied(config)) {
+            return new ProcessNode(
+                    name,
+                    number,
+                    config.clientPort(),
+                    config.peerPorts().stream()
+                            .map(NodeConfig.PeerPort::listenPort)
+                            .toList(),
+                    config.peerPorts().stream()
+                            .map(NodeConfig.PeerPort::advertisedPort)
+                            .toList(),
+                    Path.of(config.dataDirectory()).toAbsolutePath().toString(),
+                    joins);
+        }
+        List<Integer> ports = IntStream.range(config.peerPort(), config.peerPort() + peerPortCount)
+                .boxed()
+                .toList();
         return new ProcessNode(
                 name,
-                Integer.parseInt(name.substring(1)),
-                site.clientPort(),
-                site.peerPorts().stream().map(NodeConfig.PeerPort::listenPort).toList(),
-                site.peerPorts().stream()
-                        .map(NodeConfig.PeerPort::advertisedPort)
-                        .toList(),
-                Path.of(site.dataDirectory()).toAbsolutePath().toString(),
-                joins);
+                number,
+                config.clientPort(),
+                ports,
+                ports,
+                config.dataDirectory(),
+                joins,
+                config.listenHost(),
+                config.advertisedHost());
+    }
+
+    /** Returns whether the node shares this machine with its peers, and reaches them through a proxy. */
+    static boolean isProxied(NodeConfig config) {
+        return config.forwardProxyPort().isPresent() || !config.peerPorts().isEmpty();
     }
 
     /** Returns the {@code host:port} to listen on for clients. */
     public String clientAddress() {
-        return HOST + ":" + clientPort;
+        return host + ":" + clientPort;
     }
 
     /** Returns the {@code host:port} to listen on for peers, using the first peer port. */
     public String peerAddress() {
-        return HOST + ":" + peerPorts.get(0);
+        return host + ":" + peerPorts.get(0);
     }
 
     /** Returns the advertised {@code host:port}, which belongs in the peer configuration of every node. */
     public String advertisedAddress() {
-        return HOST + ":" + advertisedPorts.get(0);
+        return advertisedHost + ":" + advertisedPorts.get(0);
     }
 
     /**

@@ -15,14 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Performs membership changes and maintenance through the methods of a {@link ProcessCluster}. Thread-safe. */
+/** Performs membership changes and maintenance through the optional interfaces of a cluster. Thread-safe. */
 final class ProcessOperator
         implements AdminControl,
                 CatchUpMembership.MemberApi<ProcessOperator.NodeConnection>,
                 OperatorClient.QuorumFinder<ProcessOperator.NodeConnection> {
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
     /**
      * The timeout of a membership change. It allows for a partitioned leader that blocks the change until it steps
@@ -31,33 +31,19 @@ final class ProcessOperator
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     private final ProcessCluster cluster;
-    private final LeaderFinder leaders;
-    private final Set<Node> joining;
+    private final ProcessRun run;
     private final OperatorClient<NodeConnection> operator;
 
-    /**
-     * Creates an operator for one run.
-     *
-     * @param joining the nodes that join instead of bootstrapping on their next start; membership changes add nodes to
-     *     this set
-     */
-    ProcessOperator(ProcessCluster cluster, LeaderFinder leaders, Set<Node> joining, Environment environment) {
+    ProcessOperator(ProcessCluster cluster, ProcessRun run, Environment environment) {
         this.cluster = cluster;
-        this.leaders = leaders;
-        this.joining = joining;
+        this.run = run;
         this.operator = new OperatorClient<>(environment, NodeConnection::new, this);
-    }
-
-    /** Finds the leader among the given nodes. */
-    @FunctionalInterface
-    interface LeaderFinder {
-        Optional<Node> of(List<Node> nodes);
     }
 
     /** A node and the timeout for calls to it. */
     record NodeConnection(Node node, Duration deadline) implements OperatorClient.Connection {
         <T> T call(Callable<T> callable) {
-            return CustomNodes.call(callable, deadline);
+            return UserCalls.call(callable, deadline);
         }
 
         @Override
@@ -65,12 +51,15 @@ final class ProcessOperator
     }
 
     MembershipControl membership() {
-        return new CatchUpMembership<>(operator, this, CHANGE_TIMEOUT, joining);
+        return new CatchUpMembership<>(operator, this, CHANGE_TIMEOUT, run.joining());
     }
 
     @Override
     public Optional<Node> find(OperatorClient<NodeConnection> client, Node avoided) {
-        return leaders.of(client.sites().stream().map(NodeConfig::node).toList());
+        return run.leader(
+                client.environment(),
+                client.sites().stream().map(NodeConfig::node).toList(),
+                LEADER_TIMEOUT);
     }
 
     @Override
@@ -80,19 +69,19 @@ final class ProcessOperator
 
     @Override
     public Optional<String> unsupportedReason() {
-        return CustomFaults.unsupportedReason(cluster, true, "members", "changeMembers");
+        return requires(Reconfigurable.class, true);
     }
 
     @Override
     public List<Node> listMembers(NodeConnection node) {
-        return node.call(() -> cluster.members(node.node().name())).stream()
+        return node.call(() -> ((Reconfigurable) cluster).members(node.node().name())).stream()
                 .map(this::nodeAt)
                 .toList();
     }
 
     private Node nodeAt(String address) {
         return operator.sites().stream()
-                .filter(site -> process(site).advertisedAddress().equals(address))
+                .filter(site -> run.node(site).advertisedAddress().equals(address))
                 .map(NodeConfig::node)
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
@@ -101,8 +90,23 @@ final class ProcessOperator
                         null));
     }
 
-    private ProcessNode process(NodeConfig site) {
-        return ProcessNode.of(site, joining.contains(site.node()));
+    /**
+     * Returns the reason to skip a fault that needs an optional interface, or empty if the cluster supports it.
+     *
+     * @param leader whether the fault also needs the cluster to identify its leader
+     */
+    private Optional<String> requires(Class<?> capability, boolean leader) {
+        List<String> missing = new ArrayList<>();
+        if (!capability.isInstance(cluster)) {
+            missing.add(capability.getSimpleName());
+        }
+        if (leader && !cluster.knowsLeader()) {
+            missing.add("roles()");
+        }
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("requires " + cluster.getClass().getSimpleName() + " to implement "
+                        + String.join(" and ", missing) + "; see ProcessCluster");
     }
 
     @Override
@@ -111,10 +115,10 @@ final class ProcessOperator
         change.leaves().ifPresent(members::remove);
         change.joins().map(NodeConfig::node).ifPresent(members::add);
         List<ProcessNode> newMembers =
-                members.stream().map(operator::site).map(this::process).toList();
-        var unused = CustomNodes.call(
+                members.stream().map(operator::site).map(run::node).toList();
+        var unused = UserCalls.call(
                 () -> {
-                    cluster.changeMembers(leader.node().name(), newMembers);
+                    ((Reconfigurable) cluster).changeMembers(leader.node().name(), newMembers);
                     return true;
                 },
                 CHANGE_TIMEOUT);
@@ -122,7 +126,7 @@ final class ProcessOperator
 
     @Override
     public boolean isRunning(Node node, NodeConnection connection) {
-        return connection.call(() -> cluster.accepts(node.name()));
+        return connection.call(() -> run.accepts(node));
     }
 
     @Override
@@ -133,18 +137,21 @@ final class ProcessOperator
     @Override
     public Optional<String> unsupportedReason(Action action) {
         return action == Action.SNAPSHOT
-                ? CustomFaults.unsupportedReason(cluster, false, "takeSnapshot")
+                ? requires(SnapshotTrigger.class, false)
                 : Optional.of("user-defined systems support only snapshot maintenance; use maintenance:snapshot");
     }
 
     @Override
     public String perform(Action action, Node node) {
-        return operator.call(node, action.id(), connection -> connection.call(() -> cluster.takeSnapshot(node.name())));
+        return operator.call(
+                node,
+                action.id(),
+                connection -> connection.call(() -> ((SnapshotTrigger) cluster).takeSnapshot(node.name())));
     }
 
     @Override
     public Optional<String> transferUnsupportedReason() {
-        return CustomFaults.unsupportedReason(cluster, true, "transferLeadership");
+        return requires(LeadershipTransfer.class, true);
     }
 
     @Override
@@ -154,7 +161,7 @@ final class ProcessOperator
                 throw new FaultException(to + " is already the leader");
             }
             return leader.call(() -> {
-                cluster.transferLeadership(leader.node().name(), process(operator.site(to)));
+                ((LeadershipTransfer) cluster).transferLeadership(leader.node().name(), run.node(operator.site(to)));
                 return true;
             });
         });

@@ -9,11 +9,12 @@ import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.DockerEngine.EngineLimits;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.DirectoryTree;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.target.Node;
@@ -34,18 +35,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks which features this machine supports and how to enable the missing ones. Not thread-safe. */
 public final class Doctor {
+    private final Plugins plugins;
     private final Optional<String> program;
     private final List<String> hosts;
 
     /**
      * Creates a doctor for this machine. {@code program} is the binary under test; empty selects the system's default.
      */
-    public Doctor(Optional<String> program) {
-        this(program, List.of());
+    public Doctor(Plugins plugins, Optional<String> program) {
+        this(plugins, program, List.of());
     }
 
     /** Creates a doctor that also checks the given hosts of the {@code ssh} environment. */
-    public Doctor(Optional<String> program, List<String> hosts) {
+    public Doctor(Plugins plugins, Optional<String> program, List<String> hosts) {
+        this.plugins = plugins;
         this.program = Objects.requireNonNull(program, "program");
         this.hosts = List.copyOf(hosts);
     }
@@ -57,7 +60,7 @@ public final class Doctor {
     public List<DoctorCheck> machine() {
         List<Callable<List<DoctorCheck>>> checks = new ArrayList<>();
         checks.add(() -> List.of(new DoctorCheck("machine", true, Version.ofMachine())));
-        Systems.all().forEach(type -> checks.add(() -> type.doctorChecks(program)));
+        plugins.systems().forEach(type -> checks.add(() -> system(type)));
         checks.add(Doctor::local);
         checks.add(Doctor::disks);
         checks.add(Doctor::docker);
@@ -90,7 +93,10 @@ public final class Doctor {
      * @param name the name of the system
      */
     public List<DoctorCheck> faults(String environment, String name) {
-        RunOptions run = RunConfiguration.builder().environment(environment).system(name);
+        RunOptions run = RunConfiguration.builder()
+                .plugins(plugins)
+                .environment(environment)
+                .system(name);
         if (environment.equals("ssh")) {
             run.hosts(hosts);
         } else {
@@ -101,12 +107,12 @@ public final class Doctor {
         Path directory = null;
         try {
             directory = ScratchFiles.directory("doctor");
-            TestedSystem system = Systems.named(name).create(SystemOptions.local(Map.of(), program));
+            Database system = configuration.system().create(SystemOptions.local(Map.of(), program));
             try (Environment cluster = Environments.create(configuration, system, directory, true, line -> {})) {
                 Controls controls = new FaultPlanning(configuration).controls(cluster, system);
                 Stream<DoctorCheck> packetFindings =
                         cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
-                Stream<DoctorCheck> faults = FaultCatalog.standard().families().stream()
+                Stream<DoctorCheck> faults = plugins.faults().families().stream()
                         .flatMap(family -> family.variants().stream()
                                 .map(variant -> finding(
                                         FaultLabel.of(family.name(), variant.name()),
@@ -121,6 +127,24 @@ public final class Doctor {
         } finally {
             delete(directory);
         }
+    }
+
+    /** Reports the version of the system that would be tested, or what is missing, and runs the system's own checks. */
+    private List<DoctorCheck> system(DatabaseProvider provider) {
+        List<DoctorCheck> findings = new ArrayList<>();
+        Binaries binaries = Binaries.of(provider);
+        if (!binaries.needsProgram()) {
+            try {
+                Map<String, String> description =
+                        provider.create(SystemOptions.local(Map.of(), program)).description();
+                findings.add(new DoctorCheck(
+                        provider.name(), true, description.get("software") + " " + description.get("version")));
+            } catch (EnvironmentException missing) {
+                findings.add(new DoctorCheck(provider.name(), false, String.valueOf(missing.getMessage())));
+            }
+        }
+        findings.addAll(binaries.doctorChecks());
+        return findings;
     }
 
     /** Checks support for local nodes, clock faults and cgroups. */

@@ -7,12 +7,17 @@ import io.schism.harness.environment.docker.DockerCleanup;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.DockerEnvironment;
 import io.schism.harness.environment.docker.DockerOptions;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
 import io.schism.harness.environment.ssh.SshEnvironment;
 import io.schism.harness.environment.ssh.SshOptions;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.DataLayout;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.NodeRequirements;
+import io.schism.harness.system.OwnEnvironment;
+import io.schism.harness.system.Packaged;
 import io.schism.nemesis.target.Node;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,12 +37,10 @@ public final class Environments {
      * @param progress receives progress messages about slow steps
      */
     static Environment create(
-            RunConfiguration configuration,
-            TestedSystem system,
-            Path directory,
-            boolean disks,
-            Consumer<String> progress) {
-        Optional<Environment> systemEnvironment = system.environment();
+            RunConfiguration configuration, Database system, Path directory, boolean disks, Consumer<String> progress) {
+        Optional<Environment> systemEnvironment = configuration.system() instanceof OwnEnvironment own
+                ? Optional.of(own.createEnvironment())
+                : Optional.empty();
         if (systemEnvironment.isPresent()) {
             if (!systemEnvironment.get().name().equals(configuration.environment())) {
                 throw new EnvironmentException(
@@ -52,11 +55,12 @@ public final class Environments {
         if (!configuration.hosts().isEmpty()) {
             return ssh(configuration.hosts(), configuration.nodes(), system, directory, progress);
         }
-        LocalLayout layout = LocalLayout.of(configuration.members(), directory).withPeerPorts(system.peerPorts());
+        LocalLayout layout = LocalLayout.of(configuration.members(), directory)
+                .withPeerPorts(NodeRequirements.of(system).tcpPeerPorts());
         LocalLayout effectiveLayout = configuration.keepData() ? layout.keepingData() : layout;
         return LocalEnvironment.create(
                 effectiveLayout,
-                system.monotonicClockUnsupportedReason(),
+                NodeRequirements.of(system).monotonicClockUnsupportedReason(),
                 disks
                         ? Optional.of(withDataFiles(NodeDisks.create(layout.nodes(), directory, false), system))
                         : Optional.empty());
@@ -69,39 +73,36 @@ public final class Environments {
      * @throws EnvironmentException if a host cannot be used
      */
     public static SshEnvironment ssh(
-            List<String> hosts, int nodes, TestedSystem system, Path directory, Consumer<String> progress) {
-        var unused = system.imageSpec(Optional.empty()); // throws if the system can only run locally
+            List<String> hosts, int nodes, Database system, Path directory, Consumer<String> progress) {
+        var unused = ImageSpec.of(system, Optional.empty()); // throws if the system can only run locally
         return SshEnvironment.create(new SshOptions(
                 directory.getFileName().toString(),
                 hosts,
                 nodes,
                 directory.resolve("nodes"),
-                program -> system.imageSpec(Optional.of(program)),
-                system.monotonicClockUnsupportedReason(),
+                program -> ImageSpec.of(system, Optional.of(program)),
+                NodeRequirements.of(system).monotonicClockUnsupportedReason(),
                 progress));
     }
 
     private static Environment docker(
-            RunConfiguration configuration,
-            TestedSystem system,
-            Path directory,
-            boolean disks,
-            Consumer<String> progress) {
+            RunConfiguration configuration, Database system, Path directory, boolean disks, Consumer<String> progress) {
         DockerEngine engine = DockerEngine.connect();
         LocalImages images = new LocalImages(engine.client(), progress);
-        Optional<String> image = configuration.image().or(system::image);
+        Optional<String> image =
+                configuration.image().or(() -> Packaged.of(system).flatMap(Packaged::image));
         String run = DockerCleanup.name(directory.getFileName().toString());
         DockerOptions options = new DockerOptions(
                 run,
                 configuration.nodes(),
-                image.orElseGet(() -> images.buildIfMissing(system.imageSpec(Optional.empty()))),
+                image.orElseGet(() -> images.buildIfMissing(ImageSpec.of(system, Optional.empty()))),
                 images.sidecar(),
                 LocalImages::inImage,
                 directory.resolve("nodes"),
                 image.isPresent()
                         ? Optional.empty()
-                        : Optional.of(program -> images.buildIfMissing(system.imageSpec(Optional.of(program)))),
-                system.monotonicClockUnsupportedReason());
+                        : Optional.of(program -> images.buildIfMissing(ImageSpec.of(system, Optional.of(program)))),
+                NodeRequirements.of(system).monotonicClockUnsupportedReason());
         return disks
                 ? DockerEnvironment.create(
                         engine, options, withDataFiles(disks(engine, configuration.members(), directory), system))
@@ -112,8 +113,8 @@ public final class Environments {
      * Tells the disks which kinds of data files the system has. A fault that would corrupt any other kind of file is
      * then rejected before the run.
      */
-    private static NodeDisks withDataFiles(NodeDisks disks, TestedSystem system) {
-        disks.files(system.dataFiles());
+    private static NodeDisks withDataFiles(NodeDisks disks, Database system) {
+        disks.files(DataLayout.of(system));
         return disks;
     }
 

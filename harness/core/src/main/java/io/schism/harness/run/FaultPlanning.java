@@ -2,7 +2,15 @@ package io.schism.harness.run;
 
 import io.schism.checkers.Formats;
 import io.schism.harness.environment.Environment;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Administration;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.FaultControls;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Membership;
+import io.schism.harness.system.Snapshots;
+import io.schism.harness.system.TestDefaults;
+import io.schism.harness.system.Upgrades;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.family.Controls;
@@ -19,7 +27,6 @@ import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
 import io.schism.nemesis.target.AdminControl;
-import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClusterView;
 import io.schism.nemesis.target.Control;
@@ -50,7 +57,7 @@ final class FaultPlanning {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
 
     private final RunConfiguration configuration;
-    private final FaultCatalog catalog = FaultCatalog.standard();
+    private final FaultCatalog catalog;
     private final Optional<Plan> explicitPlan;
     private final FaultSelection selection;
 
@@ -61,6 +68,7 @@ final class FaultPlanning {
      */
     FaultPlanning(RunConfiguration configuration) {
         this.configuration = configuration;
+        this.catalog = configuration.plugins().faults();
         this.explicitPlan = configuration.plan().map(PlanFile::read);
         explicitPlan.ifPresent(catalog::check);
         this.selection = explicitPlan.isPresent() || configuration.targeted() ? FaultSelection.NONE : selected();
@@ -69,7 +77,7 @@ final class FaultPlanning {
     private FaultSelection selected() {
         FaultSelection selected = catalog.parse(configuration.faults())
                 .withTargets(configuration.targets())
-                .withOnlyNamed(configuration.system().optInFaults());
+                .withOnlyNamed(TestDefaults.of(configuration.system()).optInFaults());
         boolean partitionsNodes = selected.items().stream()
                 .anyMatch(item ->
                         item.fault().equals("partition") && item.variant().isEmpty());
@@ -92,19 +100,30 @@ final class FaultPlanning {
     }
 
     /** Returns the controls that the environment and the system offer to faults. */
-    Controls controls(Environment environment, TestedSystem system) {
-        return Controls.builder(new View(environment, system), environment.processes(), system.network(environment))
+    Controls controls(Environment environment, Database system) {
+        Controls.Builder controls = Controls.builder(
+                        new View(environment, system), environment.processes(), environment.network())
                 .add(ClockControl.class, environment.clocks())
                 .add(FreezeControl.class, environment.freezer())
                 .add(CpuControl.class, environment.cpu())
                 .add(MemoryControl.class, environment.memory())
-                .add(DiskControl.class, environment.disks())
-                .add(MembershipControl.class, system.membership(environment))
-                .add(AdminControl.class, system.admin(environment))
-                .add(UpgradeControl.class, system.upgrades(environment))
-                .add(SnapshotControl.class, system.snapshots(environment))
-                .add(ApiServerControl.class, system.apiServerControl())
-                .build();
+                .add(DiskControl.class, environment.disks());
+        if (system instanceof Membership membership) {
+            controls.add(MembershipControl.class, membership.membership(environment));
+        }
+        if (system instanceof Administration administration) {
+            controls.add(AdminControl.class, administration.admin(environment));
+        }
+        if (system instanceof Upgrades upgrades) {
+            controls.add(UpgradeControl.class, upgrades.upgrades(environment));
+        }
+        if (system instanceof Snapshots snapshots) {
+            controls.add(SnapshotControl.class, snapshots.snapshots(environment));
+        }
+        if (system instanceof FaultControls own) {
+            own.addControls(environment, controls);
+        }
+        return controls.build();
     }
 
     /**
@@ -219,7 +238,7 @@ final class FaultPlanning {
                 : null;
     }
 
-    private record View(Environment environment, TestedSystem system) implements ClusterView {
+    private record View(Environment environment, Database system) implements ClusterView {
         @Override
         public List<Node> nodes() {
             return environment.nodes();
@@ -227,12 +246,12 @@ final class FaultPlanning {
 
         @Override
         public Optional<Node> leader() {
-            return system.leader(environment, PROBE_TIMEOUT);
+            return Leadership.of(system).leader(environment, PROBE_TIMEOUT);
         }
 
         @Override
         public Optional<Boolean> healthy(Node node) {
-            return Optional.of(system.healthy(environment, node, PROBE_TIMEOUT));
+            return Optional.of(system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT)));
         }
 
         @Override

@@ -2,8 +2,9 @@ package io.schism.harness.run;
 
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.harness.environment.Environment;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.NodePoll;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Node;
@@ -50,7 +51,7 @@ final class RecoveryFailure {
     private RecoveryFailure() {}
 
     /** Returns the explanation in one line; empty if every node is healthy, or the environment does not respond. */
-    static Optional<String> diagnose(Environment environment, TestedSystem system, List<FaultPeriod> faults) {
+    static Optional<String> diagnose(Environment environment, Database system, List<FaultPeriod> faults) {
         FutureTask<Optional<String>> diagnosis = new FutureTask<>(() -> inspect(environment, system, faults));
         DaemonThread.start("recovery diagnosis", diagnosis);
         try {
@@ -65,13 +66,14 @@ final class RecoveryFailure {
         }
     }
 
-    private static Optional<String> inspect(Environment environment, TestedSystem system, List<FaultPeriod> faults) {
+    private static Optional<String> inspect(Environment environment, Database system, List<FaultPeriod> faults) {
         long deadline = System.nanoTime() + SETTLE.toNanos();
         List<Node> unhealthy;
         List<Node> dead;
         do {
             Map<Node, Boolean> healthy = NodePoll.query(
-                    environment.nodes(), node -> Optional.of(system.healthy(environment, node, HEALTH_TIMEOUT)));
+                    environment.nodes(),
+                    node -> Optional.of(system.ready(ClientContext.of(environment, node, HEALTH_TIMEOUT))));
             unhealthy = environment.nodes().stream()
                     .filter(node -> !healthy.getOrDefault(node, false))
                     .toList();

@@ -1,12 +1,15 @@
 package io.schism.harness.run;
 
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.SystemType;
+import io.schism.harness.system.TestDefaults;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Node;
+import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of one run. {@link #builder()} starts from the defaults of {@code ./schism test}, and
  * {@link RunOptions} documents each option.
  *
+ * @param plugins the registry that provides the faults
  * @param environment {@code local}, {@code docker} or {@code ssh}
  * @param hosts the SSH destinations for the {@code ssh} environment
  * @param faults the faults, in the syntax of {@code --faults}
@@ -38,11 +42,12 @@ import org.jspecify.annotations.Nullable;
  * @param commandLine the command that reproduces the run
  */
 public record RunConfiguration(
-        SystemType system,
+        Plugins plugins,
+        DatabaseProvider system,
         String environment,
         List<String> hosts,
         int nodes,
-        String workload,
+        SessionWorkload selectedWorkload,
         String faults,
         boolean optionalFaults,
         Intensity profile,
@@ -134,9 +139,15 @@ public record RunConfiguration(
         return new RunOptions();
     }
 
+    /** Returns the name of the workload. */
+    public String workload() {
+        return selectedWorkload.name();
+    }
+
     /** Returns the initial members of the cluster, in order. */
     List<Node> members() {
-        return IntStream.range(system.firstNodeNumber(), system.firstNodeNumber() + nodes)
+        int first = TestDefaults.of(system).firstNodeNumber();
+        return IntStream.range(first, first + nodes)
                 .mapToObj(number -> new Node("n" + number))
                 .toList();
     }
@@ -152,7 +163,7 @@ public record RunConfiguration(
 
     /** Returns the options for creating the system under test. */
     SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
-        return new SystemOptions(settings, program, workload, inContainers(), image, changesVersions, progress);
+        return new SystemOptions(settings, program, workload(), inContainers(), image, changesVersions, progress);
     }
 
     /**
@@ -165,7 +176,7 @@ public record RunConfiguration(
         map.put("env", environment);
         map.put("hosts", hosts);
         map.put("nodes", nodes);
-        map.put("workload", workload);
+        map.put("workload", workload());
         boolean generated = plan.isEmpty();
         map.put("faults", generated ? faults : null);
         map.put("optional-faults", generated ? optionalFaults : null);

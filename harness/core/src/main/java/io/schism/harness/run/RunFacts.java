@@ -1,8 +1,14 @@
 package io.schism.harness.run;
 
 import io.schism.checkers.Formats;
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.OwnEnvironment;
+import io.schism.harness.system.Packaged;
+import io.schism.harness.system.StoreFeatures;
+import io.schism.harness.system.SystemWorkloads;
+import io.schism.harness.system.TestDefaults;
 import io.schism.nemesis.target.Node;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
@@ -25,7 +31,7 @@ final class RunFacts {
      *
      * @throws IllegalArgumentException if an option is out of range
      */
-    static WorkloadOptions workload(RunConfiguration configuration, TestedSystem system) {
+    static WorkloadOptions workload(RunConfiguration configuration, Database system) {
         WorkloadOptions.Builder builder = WorkloadOptions.builder()
                 .concurrency(configuration.concurrency())
                 .nodes(configuration.members().stream().map(Node::name).toList())
@@ -33,8 +39,8 @@ final class RunFacts {
                 .timeLimit(configuration.timeLimit())
                 .seed(configuration.seed())
                 .capabilities(system.capabilities())
-                .transactions(configuration.system().transactions(configuration.settings()))
-                .extras(system.extras());
+                .transactions(SystemWorkloads.of(configuration.system()).transactions(configuration.settings()))
+                .extras(StoreFeatures.of(system));
         return configuration.operationsPerKey() > 0
                 ? builder.operationsPerKey(configuration.operationsPerKey()).build()
                 : builder.build();
@@ -48,16 +54,16 @@ final class RunFacts {
      * @throws IllegalArgumentException if a setting is invalid or the system lacks a capability that the workload needs
      * @throws io.schism.harness.environment.EnvironmentException if the binary or image is missing
      */
-    static TestedSystem system(
+    static Database system(
             RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> progress) {
         rejectIgnoredOptions(configuration);
         configuration
                 .program()
-                .flatMap(configuration.system()::unsupportedReason)
+                .flatMap(Binaries.of(configuration.system())::unsupportedReason)
                 .ifPresent(reason -> {
                     throw new IllegalArgumentException("--binary: " + reason);
                 });
-        TestedSystem system = configuration.system().create(configuration.systemOptions(versionsChange, progress));
+        Database system = configuration.system().create(configuration.systemOptions(versionsChange, progress));
         String missingCapabilities = workload.requiredCapabilities().stream()
                 .filter(capability -> !system.capabilities().contains(capability))
                 .map(Class::getSimpleName)
@@ -74,39 +80,42 @@ final class RunFacts {
      * that it ignored.
      */
     private static void rejectIgnoredOptions(RunConfiguration configuration) {
-        SystemType type = configuration.system();
-        if (!type.startsOwnNodes()) {
+        DatabaseProvider type = configuration.system();
+        if (!(type instanceof OwnEnvironment)) {
             return;
         }
         List<String> ignored = new ArrayList<>();
         if (!configuration.environment().equals("local")) {
             ignored.add("--env " + configuration.environment());
         }
-        if (configuration.nodes() != type.defaultNodeCount()) {
+        if (configuration.nodes() != TestDefaults.of(type).defaultNodeCount()) {
             ignored.add("--nodes " + configuration.nodes());
         }
         if (configuration.keepData()) {
             ignored.add("--keep-data");
         }
         if (!ignored.isEmpty()) {
-            throw new IllegalArgumentException(
-                    type.name() + " always starts " + Formats.count(type.defaultNodeCount(), "node")
-                            + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
-                            + (ignored.size() == 1 ? "that option" : "these options"));
+            throw new IllegalArgumentException(type.name() + " always starts "
+                    + Formats.count(TestDefaults.of(type).defaultNodeCount(), "node")
+                    + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
+                    + (ignored.size() == 1 ? "that option" : "these options"));
         }
     }
 
     /** Returns the initial content of {@code run.json}. */
-    static RunInfo of(RunConfiguration configuration, TestedSystem system, int concurrency) {
+    static RunInfo of(RunConfiguration configuration, Database system, int concurrency) {
         Map<String, String> versions = new LinkedHashMap<>(system.description());
         versions.put("schism", Version.ofSchism());
         versions.put("machine", Version.ofMachine());
         Map<String, @Nullable Object> settings = configuration.toMap();
-        settings.put("image", configuration.image().or(system::image).orElse(null));
-        Map<String, Object> randomizedOptions = configuration
-                .system()
-                .workload(configuration.workload())
-                .seededParameters(workload(configuration, system));
+        settings.put(
+                "image",
+                configuration
+                        .image()
+                        .or(() -> Packaged.of(system).flatMap(Packaged::image))
+                        .orElse(null));
+        Map<String, Object> randomizedOptions =
+                configuration.selectedWorkload().seededParameters(workload(configuration, system));
         if (!randomizedOptions.isEmpty()) {
             settings.put("drawn", randomizedOptions);
         }

@@ -11,7 +11,7 @@ import io.schism.harness.run.engine.Clock;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.ReplicaWatch;
 import io.schism.harness.run.replica.RoleWatch;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Database;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.FaultEvent.Begun;
@@ -107,14 +107,14 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
      * Starts polling and recording the status of the nodes. Returns null if the system does not support
      * {@link Replica}.
      */
-    @Nullable ReplicaWatch watch(TestedSystem system, Environment environment) {
+    @Nullable ReplicaWatch watch(Database system, Environment environment) {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(system, environment, clock::nanos, directory.replicasFile())
                 : null;
     }
 
     /** Records the role changes of the nodes until this log is closed. */
-    void watchRoles(TestedSystem system, Environment environment) {
+    void watchRoles(Database system, Environment environment) {
         roles = RoleWatch.start(system, environment, clock::nanos, directory.rolesFile());
     }
 

@@ -1,14 +1,16 @@
 package io.schism.harness.run;
 
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.catalog.Systems;
-import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.SystemWorkloads;
+import io.schism.harness.system.TestDefaults;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.Target;
+import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +35,8 @@ public final class RunOptions {
             names = "--system",
             paramLabel = "NAME",
             completionCandidates = SystemNames.class,
-            description = "System under test: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private String system = Systems.builtIn().get(0).name();
+            description = "System under test: ${COMPLETION-CANDIDATES} (default: the first).")
+    private @Nullable String system;
 
     @Option(
             names = "--env",
@@ -204,7 +206,9 @@ public final class RunOptions {
     @Option(names = "--keep-data", description = "Keep the nodes' data in the run directory.")
     private boolean keepData;
 
-    private @Nullable SystemType customSystem;
+    private @Nullable Plugins plugins;
+    private @Nullable DatabaseProvider customSystem;
+    private @Nullable SessionWorkload customWorkload;
     private List<String> commandLine = List.of();
 
     /**
@@ -213,17 +217,20 @@ public final class RunOptions {
      * @throws IllegalArgumentException if a value is not allowed
      */
     public RunConfiguration build() {
-        SystemType type = customSystem == null ? Systems.named(system) : customSystem;
-        int count = nodes != null ? nodes : hosts.isEmpty() ? type.defaultNodeCount() : hosts.size();
-        Workload selectedWorkload = workload == null ? type.workloads().get(0) : type.workload(workload);
+        Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
+        DatabaseProvider type = selectedSystem(registry);
+        TestDefaults defaults = TestDefaults.of(type);
+        int count = nodes != null ? nodes : hosts.isEmpty() ? defaults.defaultNodeCount() : hosts.size();
+        SessionWorkload selectedWorkload = selectedWorkload(type);
         boolean targeted = targeted(selectedWorkload);
         return new RunConfiguration(
+                registry,
                 type,
                 environment,
                 hosts,
                 count,
-                selectedWorkload.name(),
-                targeted ? ScenarioScheduler.ID : Objects.requireNonNullElseGet(faults, type::defaultFaults),
+                selectedWorkload,
+                targeted ? ScenarioScheduler.ID : Objects.requireNonNullElseGet(faults, defaults::defaultFaults),
                 optionalFaults || faults == null,
                 Intensity.parse(profile),
                 targets.stream().map(Target::parse).collect(Collectors.toSet()),
@@ -233,19 +240,33 @@ public final class RunOptions {
                 timeLimit,
                 rate == null ? selectedWorkload.defaultRate() : rate,
                 concurrency == null
-                        ? type.defaultProcessesPerNode(selectedWorkload) * count
+                        ? defaults.defaultProcessesPerNode(selectedWorkload) * count
                         : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
-                allSettings(targeted ? type.frequentSnapshotSettings() : Map.of()),
+                allSettings(targeted ? defaults.frequentSnapshotSettings() : Map.of()),
                 Optional.ofNullable(program),
                 Optional.ofNullable(image),
-                callTimeout == null ? type.defaultCallTimeout(selectedWorkload, settings) : callTimeout,
+                callTimeout == null ? defaults.defaultCallTimeout(selectedWorkload, settings) : callTimeout,
                 readyTimeout,
                 checkBudget,
                 runs,
                 keepData,
                 commandLine);
+    }
+
+    private DatabaseProvider selectedSystem(Plugins registry) {
+        if (customSystem != null) {
+            return customSystem;
+        }
+        return system == null ? registry.defaultSystem() : registry.system(system);
+    }
+
+    private SessionWorkload selectedWorkload(DatabaseProvider type) {
+        if (customWorkload != null) {
+            return customWorkload;
+        }
+        return workload == null ? SystemWorkloads.of(type).workloads().get(0) : SystemWorkloads.named(type, workload);
     }
 
     /** Parses a concurrency such as {@code 7}, or {@code 3n} for three per node. */
@@ -301,13 +322,19 @@ public final class RunOptions {
         return operationsPerKey;
     }
 
+    /** Sets the registry in which names are looked up; by default, the {@linkplain Plugins#installed installed} one. */
+    public RunOptions plugins(Plugins registry) {
+        this.plugins = registry;
+        return this;
+    }
+
     public RunOptions system(String name) {
         this.system = name;
         return this;
     }
 
-    /** Selects a system under test by its type rather than by name, so that it need not be registered. */
-    public RunOptions system(SystemType type) {
+    /** Selects a system under test by its provider rather than by name, so that it need not be registered. */
+    public RunOptions system(DatabaseProvider type) {
         this.customSystem = type;
         return this;
     }
@@ -329,6 +356,12 @@ public final class RunOptions {
 
     public RunOptions workload(String name) {
         this.workload = name;
+        return this;
+    }
+
+    /** Selects a workload that the system need not list. */
+    public RunOptions workload(SessionWorkload definition) {
+        this.customWorkload = definition;
         return this;
     }
 
@@ -415,21 +448,23 @@ public final class RunOptions {
     }
 
     /**
-     * The system names shown in {@code --help}. Lists only built-in systems, so that the help does not depend on
-     * plug-ins.
+     * The system names shown in {@code --help}. Lists only installed systems, so that the help does not depend on
+     * {@code --plugin}.
      */
     private static final class SystemNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Systems.builtIn().stream().map(SystemType::name).iterator();
+            return Plugins.installed().systems().stream()
+                    .map(DatabaseProvider::name)
+                    .iterator();
         }
     }
 
     private static final class WorkloadNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Systems.builtIn().stream()
-                    .flatMap(type -> type.workloads().stream())
+            return Plugins.installed().systems().stream()
+                    .flatMap(type -> SystemWorkloads.of(type).workloads().stream())
                     .map(Workload::name)
                     .distinct()
                     .iterator();
@@ -439,7 +474,7 @@ public final class RunOptions {
     private static final class FaultNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return FaultCatalog.standard().families().stream()
+            return Plugins.installed().faults().families().stream()
                     .map(FaultFamily::name)
                     .iterator();
         }
@@ -465,12 +500,12 @@ public final class RunOptions {
     private static final class SettingNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Systems.builtIn().stream().map(SettingNames::of).iterator();
+            return Plugins.installed().systems().stream().map(SettingNames::of).iterator();
         }
 
-        private static String of(SystemType system) {
+        private static String of(DatabaseProvider system) {
             return "for " + system.name() + " "
-                    + system.settings().stream().map(Parameter::name).collect(Collectors.joining(", "));
+                    + system.parameters().stream().map(Parameter::name).collect(Collectors.joining(", "));
         }
     }
 }

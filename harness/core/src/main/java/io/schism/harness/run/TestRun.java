@@ -14,8 +14,12 @@ import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.Engine;
 import io.schism.harness.run.engine.EngineOptions;
 import io.schism.harness.run.replica.ReplicaWatch;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Lifecycle;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.SystemWorkloads;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.network.LaggingNode;
 import io.schism.nemesis.run.Nemesis;
@@ -52,7 +56,7 @@ public final class TestRun {
     private final Consumer<String> progressLog;
     private final Workload workload;
     private final WorkloadOptions options;
-    private final TestedSystem system;
+    private final Database system;
     private final FaultPlanning planning;
     private final RunProgress progress = new RunProgress();
     private volatile @Nullable Engine engine;
@@ -67,7 +71,7 @@ public final class TestRun {
      */
     public TestRun(RunConfiguration configuration, Consumer<String> progressLog) {
         this.progressLog = progressLog;
-        this.workload = configuration.system().workload(configuration.workload());
+        this.workload = configuration.selectedWorkload();
         this.configuration = configuration;
         this.planning = new FaultPlanning(configuration);
         this.system =
@@ -101,8 +105,8 @@ public final class TestRun {
                 environment.prepare(faults.needs());
                 startCluster(environment, directory);
                 log = RunLog.open(directory, info);
-                system.onHistoryStart(log.nanos());
-                workload.untested(options).ifPresent(log::note);
+Lifecycle.of(system).onHistoryStart(log.nanos());
+workload.untested(options).ifPresent(log::note);
                 log.watchRoles(system, environment);
                 JvmWatchdog watchdog = JvmWatchdog.start(
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);
@@ -119,7 +123,7 @@ public final class TestRun {
             }
         } catch (RuntimeException failure) {
             if (log == null) {
-                system.finish(); // closes the system's recordings, which may explain the failure
+                Lifecycle.of(system).finish(); // closes the system's recordings, which may explain the failure
                 throw setupFailure(failure, store, directory);
             }
             recordAbort(failure, log, verdict);
@@ -187,10 +191,10 @@ public final class TestRun {
     private void startCluster(Environment environment, RunDirectory directory) {
         progressLog.accept("starting " + system.name() + " on " + Formats.count(configuration.nodes(), "node") + " ("
                 + environment.name() + ")");
-        system.prepare(directory.path());
+        Lifecycle.of(system).prepare(environment, directory.path());
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
-        progressLog.accept(system.knowsLeader() ? "ready, leader is " + leader : "ready");
+        progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
     }
 
     private void runWorkload(
@@ -204,7 +208,7 @@ public final class TestRun {
                 .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
         try (Engine workloadEngine = new Engine(
                         workload,
-                        system.sessionFactory(environment, configuration.callTimeout()),
+                        PinnedSessionFactory.of(system, environment, workload.name(), configuration.callTimeout()),
                         limits,
                         log.recorder());
                 Nemesis nemesis = planning.nemesis(controls, log::nanos, progress.tracking(log::fault));
@@ -306,12 +310,12 @@ public final class TestRun {
 
     private RunOutcome check(RunLog log, RunVerdict verdict) {
         History history = log.history();
-        system.finish().forEach(verdict::add);
+        Lifecycle.of(system).finish().forEach(verdict::add);
         verdict.add(log.coverage());
         progress.enter(Phase.CHECKING);
         progressLog.accept("checking " + Formats.count(history.invocations(), "operation"));
-        List<Checker> checkers =
-                workload.runCheckers(options, configuration.system().guarantees(configuration.settings()));
+        List<Checker> checkers = workload.runCheckers(
+                options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings()));
         Budget budget = Budget.ofDefaults().withTime(configuration.checkBudget());
         CheckResult result = verdict.check(checkers, history, budget);
         return log.conclude(result, history, run -> Recognition.label(run, checkers, budget));

@@ -93,8 +93,7 @@ class ClusterTestIT {
     @Test
     void namesMissingMethodsWhenFaultIsUnsupported() {
         assertThatThrownBy(() -> test(new ToyStore(false)).faults("partition"))
-                .hasMessage(
-                        "fault partition requires ToyStore to implement cut(), heal() and droppedMessages(); see Cluster");
+                .hasMessage("fault partition requires ToyStore to implement Partitionable");
     }
 
     @Test
@@ -114,7 +113,7 @@ class ClusterTestIT {
             }
         };
 
-        assertThat(new CustomNodes(broken, false).logTail(new Node("n1"), 1))
+        assertThat(new ClusterEnvironment(broken, false).logTail(new Node("n1"), 1))
                 .isEqualTo("ready(n1) throws java.lang.IllegalStateException: no port for n1");
     }
 

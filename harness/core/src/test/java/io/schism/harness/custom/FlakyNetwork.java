@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A correct in-memory register on three nodes whose first calls of {@link #heal} throw. */
-final class FlakyNetwork implements Cluster {
+final class FlakyNetwork implements Partitionable {
     final Set<String> cut = ConcurrentHashMap.newKeySet();
     final AtomicInteger healCalls = new AtomicInteger();
     private final Map<Object, Object> values = new ConcurrentHashMap<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.run.TestRun;
+import io.schism.harness.system.DatabaseProvider;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,38 +23,39 @@ class IgnoredOptionsTest {
     })
     void rejectsOptionsThatClusterWouldIgnore(String arguments, String message) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> prepare(new FlakyNetwork(0), arguments))
+                .isThrownBy(() -> prepare(ClusterProvider.of(new FlakyNetwork(0), false), arguments))
                 .withMessageContaining(message);
     }
 
     @Test
     void acceptsOptionsThatHaveAnEffectOrMatchTheCluster() {
-        assertThatCode(() -> prepare(new FlakyNetwork(0), "--env local --nodes 3"))
+        assertThatCode(() -> prepare(ClusterProvider.of(new FlakyNetwork(0), false), "--env local --nodes 3"))
                 .doesNotThrowAnyException();
         assertThatCode(() -> prepare(new Processes(), "--nodes 7 --keep-data")).doesNotThrowAnyException();
     }
 
     @Test
     void rejectsFaultMethodsThatAreNeverCalled() {
-        Processes overriding = new Processes() {
+        class Both extends Processes implements Killable {
+            @Override
+            public void start() {}
+
             @Override
             public void kill(String node) {}
 
             @Override
-            public void cut(String from, String to) {}
-        };
+            public void restart(String node) {}
+        }
+        Processes overriding = new Both();
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> prepare(overriding, "--nodes 3"))
-                .withMessageContaining("overrides cut, kill, but Schism injects the faults");
+                .withMessageContaining("is also a Cluster, but Schism starts the nodes and injects the faults");
     }
 
-    private static TestRun prepare(Cluster cluster, String arguments) {
+    private static TestRun prepare(DatabaseProvider system, String arguments) {
         RunOptions options = CommandLine.populateCommand(new RunOptions(), arguments.split(" "));
-        return new TestRun(
-                options.system(CustomType.of(cluster, OwnSystems.workloads(""), false))
-                        .build(),
-                line -> {});
+        return new TestRun(options.system(system).build(), line -> {});
     }
 
     private static class Processes extends ProcessCluster {

@@ -8,8 +8,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.TestRun;
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.DatabaseProvider;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,13 +43,17 @@ class InternalFailureIT {
     private CheckResult run(Cluster cluster) {
         Environment environment = stub(
                 Environment.class,
-                new CustomNodes(cluster, false),
+                new ClusterEnvironment(cluster, false),
                 "internalFailure",
-                Optional.of(new InternalFailure("the proxy failed", System.nanoTime())));
-        TestedSystem system = stub(
-                TestedSystem.class, new CustomSystem("toy", cluster, false), "environment", Optional.of(environment));
-        SystemType type =
-                stub(SystemType.class, CustomType.of(cluster, OwnSystems.workloads(""), false), "create", system);
+                Optional.of(new InternalFailure("the proxy failed", System.nanoTime())),
+                Environment.class);
+        ClusterProvider provider = ClusterProvider.of(cluster, false);
+        DatabaseProvider type = stub(
+                DatabaseProvider.class,
+                provider,
+                "createEnvironment",
+                environment,
+                ClusterProvider.class.getInterfaces());
         RunConfiguration configuration = RunConfiguration.builder()
                 .system(type)
                 .workload("register")
@@ -62,10 +65,10 @@ class InternalFailureIT {
     }
 
     /** Returns {@code delegate} with the result of one method replaced. */
-    private static <T> T stub(Class<T> type, T delegate, String name, Object result) {
+    private static <T> T stub(Class<T> type, T delegate, String name, Object result, Class<?>... interfaces) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
-                new Class<?>[] {type},
+                interfaces,
                 (proxy, method, arguments) ->
                         method.getName().equals(name) ? result : method.invoke(delegate, arguments)));
     }

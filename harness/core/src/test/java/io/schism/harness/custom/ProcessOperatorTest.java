@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
+import io.schism.harness.system.ClientContext;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
@@ -55,8 +56,8 @@ class ProcessOperatorTest {
     }
 
     /** Creates a system with three running nodes and a fourth that can be added. */
-    private ProcessSystem createSystem(ProcessCluster cluster) {
-        ProcessSystem system = new ProcessSystem("mine", cluster);
+    private ProcessCluster createSystem(ProcessCluster cluster) {
+        ProcessCluster system = (ProcessCluster) cluster.create();
         ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> {
             if (method.getName().equals("start")) {
                 system.launch(sites.get(3), sites);
@@ -72,6 +73,7 @@ class ProcessOperatorTest {
             case "nodeConfigs" -> sites.subList(0, 3);
             case "processes" -> processes;
             case "provisioning" -> Optional.of(provisioning);
+            case "clientAddress" -> serverSocket.getLocalSocketAddress();
             case "hashCode" -> 1;
             case "equals" -> proxy == arguments[0];
             default -> throw new UnsupportedOperationException(method.getName());
@@ -82,8 +84,7 @@ class ProcessOperatorTest {
     @Test
     void replacesMemberInOneStepThroughLeader() {
         Complete cluster = new Complete();
-        MembershipControl membership =
-                createSystem(cluster).membership(environment).orElseThrow();
+        MembershipControl membership = createSystem(cluster).membership(environment);
         assertThat(membership.replaceUnsupportedReason()).isEmpty();
 
         assertThat(membership.replace(new Node("n1"))).isEqualTo(new Node("n4"));
@@ -94,21 +95,21 @@ class ProcessOperatorTest {
 
     @Test
     void namesMethodsThatFaultRequires() {
-        ProcessSystem system = createSystem(new Plain());
+        ProcessCluster system = createSystem(new Plain());
 
-        assertThat(system.membership(environment).orElseThrow().unsupportedReason())
-                .contains("requires Plain to implement members(), changeMembers() and roles(); see ProcessCluster");
-        assertThat(system.admin(environment).orElseThrow().unsupportedReason(Action.SNAPSHOT))
-                .contains("requires Plain to implement takeSnapshot(); see ProcessCluster");
+        assertThat(system.membership(environment).unsupportedReason())
+                .contains("requires Plain to implement Reconfigurable and roles(); see ProcessCluster");
+        assertThat(system.admin(environment).unsupportedReason(Action.SNAPSHOT))
+                .contains("requires Plain to implement SnapshotTrigger; see ProcessCluster");
         assertThat(system.capabilities()).doesNotContain(Replica.class);
     }
 
     @Test
     void reportsReplicaIndexAndHash() {
-        ProcessSystem system = createSystem(new Complete());
+        ProcessCluster system = createSystem(new Complete());
         assertThat(system.capabilities()).contains(Replica.class);
 
-        Replica replica = system.inspect(environment, new Node("n1"), TIMEOUT)
+        Replica replica = system.connect(ClientContext.of(environment, new Node("n1"), TIMEOUT))
                 .capability(Replica.class)
                 .orElseThrow();
 
@@ -132,11 +133,11 @@ class ProcessOperatorTest {
 
         @Override
         public ClusterClient client() {
-            throw new UnsupportedOperationException("client");
+            return (operation, arguments) -> null;
         }
     }
 
-    private static final class Complete extends Plain {
+    private static final class Complete extends Plain implements LeaderQuery, Reconfigurable, ReplicaState {
         private List<String> members = List.of("127.0.0.1:201", "127.0.0.1:202", "127.0.0.1:203");
 
         @Override

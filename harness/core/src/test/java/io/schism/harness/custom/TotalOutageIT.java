@@ -13,7 +13,6 @@ import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +45,12 @@ class TotalOutageIT {
 
     @Test
     void reportsRestartErrorAsLogTail() {
-        Cluster cluster = new Cluster() {
+        Cluster cluster = new Killable() {
+            @Override
+            public boolean ready(String node) {
+                return true;
+            }
+
             @Override
             public void start() {}
 
@@ -63,7 +67,7 @@ class TotalOutageIT {
                 return (operation, arguments) -> null;
             }
         };
-        CustomNodes nodes = new CustomNodes(cluster, false);
+        ClusterEnvironment nodes = new ClusterEnvironment(cluster, false);
         Node node = nodes.nodes().get(0);
         nodes.kill(node);
 
@@ -74,8 +78,7 @@ class TotalOutageIT {
     private RunOutcome run(boolean corrupt) {
         Store store = new Store(new ToyStore(false), corrupt, new AtomicBoolean());
         RunOptions options = RunConfiguration.builder()
-                .system(CustomType.of(
-                        store, List.of(Specification.named("register").workload("key-")), false))
+                .system(ClusterProvider.of(store, false))
                 .nodes(1)
                 .rate(100)
                 .faults("kill")
@@ -87,7 +90,7 @@ class TotalOutageIT {
         return new TestRun(options.build(), line -> {}).execute();
     }
 
-    private record Store(ToyStore store, boolean corrupt, AtomicBoolean killed) implements Cluster {
+    private record Store(ToyStore store, boolean corrupt, AtomicBoolean killed) implements Killable {
         @Override
         public int nodes() {
             return 1;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Three in-process nodes. Writes go to n1, which replicates them with a delay, so reads from n2 and n3 can be stale.
  */
-final class ToyStore implements Cluster {
+final class ToyStore implements Killable {
     private static final long REPLICATION_DELAY_MS = 30;
 
     private final boolean localReads;

@@ -2,13 +2,14 @@ package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.harness.plugin.Plugins;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
     @Test
     void reportsCapabilitiesOfThisMachine() {
-        assertThat(new Doctor(Optional.of("/nowhere/etcd")).machine())
+        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd")).machine())
                 .hasSizeBetween(8, 14)
                 .anySatisfy(finding -> {
                     assertThat(finding.name()).isEqualTo("local");
@@ -23,7 +24,7 @@ class DoctorTest {
 
     @Test
     void reportsSingleFindingWhenBinaryIsMissing() {
-        assertThat(new Doctor(Optional.of("/nowhere/etcd")).faults("local", "etcd"))
+        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd")).faults("local", "etcd"))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.passed()).isFalse();

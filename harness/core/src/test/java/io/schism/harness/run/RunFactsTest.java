@@ -2,12 +2,15 @@ package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
-import io.schism.harness.system.TestedSystem;
-import io.schism.nemesis.target.Node;
-import java.time.Duration;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Packaged;
+import io.schism.harness.system.Packaging;
+import io.schism.harness.system.SystemOptions;
+import io.schism.workloads.client.Session;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +20,15 @@ import org.junit.jupiter.api.Test;
 class RunFactsTest {
     @Test
     void recordsTheImageThatTheSystemChose() {
-        RunConfiguration defaultImage =
-                RunConfiguration.builder().environment("docker").build();
-        RunConfiguration explicitImage =
-                RunConfiguration.builder().environment("docker").image("mine:1").build();
+        RunConfiguration defaultImage = RunConfiguration.builder()
+                .system(new Published())
+                .environment("docker")
+                .build();
+        RunConfiguration explicitImage = RunConfiguration.builder()
+                .system(new Published())
+                .environment("docker")
+                .image("mine:1")
+                .build();
 
         assertThat(RunFacts.of(defaultImage, new Published(), 1).configuration())
                 .containsEntry("image", "published:1");
@@ -29,7 +37,7 @@ class RunFactsTest {
     }
 
     /** A stub system that selects its own image and is never started. */
-    private static final class Published implements TestedSystem {
+    private static final class Published implements Database, DatabaseProvider, Packaged {
         @Override
         public String name() {
             return "published";
@@ -51,12 +59,22 @@ class RunFactsTest {
         }
 
         @Override
-        public Optional<Node> leader(Environment environment, Duration deadline) {
-            return Optional.empty();
+        public Database create(SystemOptions options) {
+            return this;
         }
 
         @Override
-        public boolean healthy(Environment environment, Node node, Duration deadline) {
+        public Packaging packaging() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Session connect(ClientContext context) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean ready(ClientContext context) {
             return false;
         }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.run.FaultEvent;
@@ -41,7 +41,8 @@ class RunLogTest {
     void recordsFaultsForReadingAndReplay() {
         RunConfiguration configuration =
                 RunConfiguration.builder().nodes(3).seed(1).runs(runs).build();
-        RunInfo info = RunFacts.of(configuration, Systems.named("ratis").create(), 1);
+        RunInfo info =
+                RunFacts.of(configuration, Plugins.installed().system("ratis").create(), 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         History history;
         try (RunLog log = RunLog.open(directory, info, () -> 0)) {

@@ -8,7 +8,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.store.RunDirectory;
@@ -36,7 +36,7 @@ class StallTest {
     void createRun(@TempDir Path runs) {
         RunConfiguration configuration =
                 RunConfiguration.builder().nodes(3).runs(runs).build();
-        info = RunFacts.of(configuration, Systems.named("ratis").create(), 1);
+        info = RunFacts.of(configuration, Plugins.installed().system("ratis").create(), 1);
         directory = RunStore.at(runs).create(info);
     }
 

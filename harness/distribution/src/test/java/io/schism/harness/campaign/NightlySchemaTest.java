@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.PublishedSchemas;
 import io.schism.nemesis.schedule.Aliases;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class NightlySchemaTest {
     @MethodSource("validFiles")
     void bothAccept(String yaml) throws IOException {
         assertThat(NIGHTLY.validate(yaml)).isEmpty();
-        assertThat(read(yaml)).isNotEqualTo(Matrix.ALL);
+        assertThat(read(yaml)).isNotEqualTo(Matrix.all(Plugins.installed()));
     }
 
     @ParameterizedTest
@@ -79,6 +80,6 @@ class NightlySchemaTest {
     }
 
     private Matrix read(String yaml) throws IOException {
-        return MatrixFile.read(Files.writeString(directory.resolve("nightly.yaml"), yaml));
+        return MatrixFile.read(Plugins.installed(), Files.writeString(directory.resolve("nightly.yaml"), yaml));
     }
 }

@@ -2,6 +2,7 @@ package io.schism.harness.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.PlanFile;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Plan;
@@ -50,7 +51,7 @@ class PreviousReleaseTest {
 
     @Test
     void readsAMatrix() {
-        Matrix matrix = MatrixFile.read(FILES.resolve("nightly.yaml"));
+        Matrix matrix = MatrixFile.read(Plugins.installed(), FILES.resolve("nightly.yaml"));
 
         assertThat(matrix.targets()).extracting(Matrix.Entry::system).containsExactly("ratis", "etcd");
         assertThat(matrix.targets().get(0).set()).isEqualTo(Map.of("bootstrap", "per-node", "client", "retrying"));

@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.harness.bugs.BugPlans;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Settings;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.workloads.catalog.Workloads;
@@ -50,8 +50,8 @@ class KnownBugsTest {
             }
         }
         String system = arguments.get(arguments.indexOf("--system") + 1);
-        if (Systems.names().contains(system)) { // .ci/outside covers the example plug-ins
-            Settings.of(Systems.named(system).settings(), settings);
+        if (Plugins.installed().systemNames().contains(system)) { // .ci/outside covers the example plug-ins
+            Settings.of(Plugins.installed().system(system).parameters(), settings);
         }
     }
 

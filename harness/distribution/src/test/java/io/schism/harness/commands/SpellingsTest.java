@@ -3,10 +3,10 @@ package io.schism.harness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.bugs.BugPlans;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.system.Settings;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Aliases.Alias;
@@ -48,7 +48,7 @@ class SpellingsTest {
                 assertThat(commands())
                         .allMatch(command -> command.getCommandSpec().findOption(old) == null);
             }
-            case SYSTEM -> assertThat(Systems.named(old).name()).isEqualTo(current);
+            case SYSTEM -> assertThat(Plugins.installed().system(old).name()).isEqualTo(current);
             case FAULT -> {
                 if (current.equals("targeted")) {
                     assertThat(new RunOptions().faults(old).build().faults()).isEqualTo(current);
@@ -79,7 +79,9 @@ class SpellingsTest {
                         .isEqualTo(BugPlans.lines("builtin:" + current));
             case SETTING -> {
                 Map<String, String> settings = Map.of(old.split("=")[0], old.split("=")[1]);
-                assertThat(Settings.of(Systems.named("ratis").settings(), Aliases.settings("ratis", settings))
+                assertThat(Settings.of(
+                                        Plugins.installed().system("ratis").parameters(),
+                                        Aliases.settings("ratis", settings))
                                 .all())
                         .containsEntry(current.split("=")[0], current.split("=")[1]);
             }

@@ -1,33 +1,43 @@
 package io.schism.harness.reference;
 
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Documented;
 import io.schism.nemesis.schedule.Parameter;
+import java.util.List;
 
 /** Generates {@code systems.md}, which describes the built-in systems. */
 final class SystemPage {
     private SystemPage() {}
 
+    /** Returns the systems that the reference describes, which excludes those of the tests. */
+    static List<DatabaseProvider> documented() {
+        return Plugins.installed().systems().stream()
+                .filter(Documented.class::isInstance)
+                .toList();
+    }
+
     static String text() {
-        StringBuilder page =
-                new StringBuilder("""
+        StringBuilder page = new StringBuilder(
+                """
                 # Systems
 
                 `--system NAME` selects the system under test; %s is the default. `--set KEY=VALUE` changes a setting, and may be repeated.
                 Unsafe settings are real options of the software, not seeded bugs.
-                """.formatted(Systems.builtIn().get(0).name()));
-        for (SystemType system : Systems.builtIn()) {
+                """.formatted(Plugins.installed().defaultSystem().name()));
+        for (DatabaseProvider system : documented()) {
+            Documented documented = (Documented) system;
             page.append("\n## ").append(system.name()).append("\n\n");
-            page.append(system.summary()).append("\n\n");
+            page.append(documented.summary()).append("\n\n");
             page.append("| `--set` | values | default | meaning |\n| --- | --- | --- | --- |\n");
-            for (Parameter<?> setting : system.settings()) {
+            for (Parameter<?> setting : system.parameters()) {
                 String defaultValue = setting.defaultValue().isEmpty() ? "none" : "`" + setting.defaultValue() + "`";
                 page.append("| `").append(setting.name()).append("` | ").append(setting.range());
                 page.append(" | ").append(defaultValue).append(" | ");
                 page.append(setting.description()).append(" |\n");
             }
-            if (!system.notes().isEmpty()) {
-                page.append('\n').append(system.notes());
+            if (!documented.notes().isEmpty()) {
+                page.append('\n').append(documented.notes());
             }
         }
         return page.toString();

@@ -1,7 +1,8 @@
 package io.schism.harness.reference;
 
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Documented;
+import io.schism.harness.system.SystemWorkloads;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.SessionWorkload.Description;
@@ -42,14 +43,14 @@ final class WorkloadPage {
             and names the keys that were not read.
             """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MAX_READS)));
         Workloads.all().forEach(workload -> page.append(section(workload.name(), workload)));
-        Systems.builtIn().stream()
-                .filter(system -> !system.workloads().equals(Workloads.all()))
+        SystemPage.documented().stream()
+                .filter(system -> !SystemWorkloads.of(system).workloads().equals(Workloads.all()))
                 .forEach(system -> page.append(systemSpecificWorkloads(system)));
         return page.toString();
     }
 
     /** Describes the workloads specific to one system. Headings include the system, because names may collide. */
-    private static String systemSpecificWorkloads(SystemType system) {
+    private static String systemSpecificWorkloads(DatabaseProvider system) {
         StringBuilder text = new StringBuilder("""
 
             # Workloads of %s
@@ -57,7 +58,7 @@ final class WorkloadPage {
             | workload | clients | guarantee |
             | --- | --- | --- |
             """.formatted(system.name()));
-        for (SessionWorkload workload : system.workloads()) {
+        for (SessionWorkload workload : SystemWorkloads.of(system).workloads()) {
             text.append("| [%s](#%s-%s) | %s | %s |\n"
                     .formatted(
                             workload.name(),
@@ -66,14 +67,17 @@ final class WorkloadPage {
                             workload.description().clients(),
                             workload.description().guarantee()));
         }
-        system.workloads().forEach(workload -> text.append(section(system.name() + " " + workload.name(), workload)));
+        SystemWorkloads.of(system)
+                .workloads()
+                .forEach(workload -> text.append(section(system.name() + " " + workload.name(), workload)));
         return text.toString();
     }
 
     private static String systems(SessionWorkload workload) {
-        return Systems.builtIn().stream()
-                .filter(system -> system.capabilities().containsAll(workload.requiredCapabilities()))
-                .map(SystemType::name)
+        return SystemPage.documented().stream()
+                .filter(system ->
+                        ((Documented) system).defaultCapabilities().containsAll(workload.requiredCapabilities()))
+                .map(DatabaseProvider::name)
                 .collect(Collectors.joining(", "));
     }
 

@@ -1,8 +1,9 @@
 package io.schism.harness;
 
 import io.schism.harness.environment.Environment;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Lifecycle;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
@@ -30,10 +31,10 @@ public final class SharedCluster<E extends Environment>
     /** Timeout for nodes to start, elect a leader and recover on a busy machine. */
     public static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
-    private final Supplier<? extends TestedSystem> systemFactory;
+    private final Supplier<? extends Database> systemFactory;
     private final Function<Path, E> environmentFactory;
 
-    private TestedSystem system;
+    private Database system;
     private E environment;
     private Path directory;
     private boolean startFailed;
@@ -44,12 +45,12 @@ public final class SharedCluster<E extends Environment>
      * @param systemFactory creates the system; may abort the test
      * @param environmentFactory creates the environment in a temporary directory
      */
-    public SharedCluster(Supplier<? extends TestedSystem> systemFactory, Function<Path, E> environmentFactory) {
+    public SharedCluster(Supplier<? extends Database> systemFactory, Function<Path, E> environmentFactory) {
         this.systemFactory = systemFactory;
         this.environmentFactory = environmentFactory;
     }
 
-    public TestedSystem system() {
+    public Database system() {
         return Objects.requireNonNull(system, "the cluster exists only while a test runs");
     }
 
@@ -80,7 +81,7 @@ public final class SharedCluster<E extends Environment>
         directory = Files.createTempDirectory("schism-cluster-");
         try {
             environment = environmentFactory.apply(directory);
-            system.prepare(directory);
+            Lifecycle.of(system).prepare(environment, directory);
             environment.start(system);
             awaitReady();
         } catch (TestAbortedException skipped) {

@@ -9,7 +9,7 @@ import io.schism.harness.run.engine.EngineOptions;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.ReplicaWatch;
 import io.schism.harness.run.replica.RoleWatch;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Database;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.SessionFactory;
@@ -30,7 +30,7 @@ final class HarnessLoop implements SystemBenchmark.Driver {
     private int nextIndex;
 
     HarnessLoop(
-            TestedSystem system,
+            Database system,
             Environment environment,
             SessionFactory stores,
             Workload workload,

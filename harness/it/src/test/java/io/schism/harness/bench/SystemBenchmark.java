@@ -4,12 +4,15 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Lifecycle;
 import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,12 +30,12 @@ public final class SystemBenchmark implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
-    private final TestedSystem system;
+    private final Database system;
     private final Environment environment;
     private final Path directory;
     private final Workload register = Workloads.named("register");
 
-    private SystemBenchmark(TestedSystem system, Environment environment, Path directory) {
+    private SystemBenchmark(Database system, Environment environment, Path directory) {
         this.system = system;
         this.environment = environment;
         this.directory = directory;
@@ -43,10 +46,11 @@ public final class SystemBenchmark implements AutoCloseable {
      *
      * @param directory an empty directory for data, logs and histories
      */
-    public static SystemBenchmark start(TestedSystem system, int nodes, Path directory) {
+    public static SystemBenchmark start(Database system, int nodes, Path directory) {
         LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(nodes, directory));
         SystemBenchmark benchmark = new SystemBenchmark(system, environment, directory);
         try {
+            Lifecycle.of(system).prepare(environment, directory);
             environment.start(system);
             Readiness.await(environment, system, STARTUP_TIMEOUT);
             return benchmark;
@@ -76,9 +80,8 @@ public final class SystemBenchmark implements AutoCloseable {
                 .timeLimit(slice)
                 .seed(1)
                 .build();
-        SessionFactory proxied = system.sessionFactory(environment, CALL_TIMEOUT);
-        SessionFactory straight =
-                new PinnedSessionFactory<>(addresses(), address -> system.session(address, CALL_TIMEOUT));
+        SessionFactory proxied = PinnedSessionFactory.of(system, environment, register.name(), CALL_TIMEOUT);
+        SessionFactory straight = new PinnedSessionFactory<>(environment.nodeConfigs(), this::directSession);
         try (Driver harness = new HarnessLoop(system, environment, proxied, register, options, directory);
                 Driver bare = bare(proxied, options);
                 Driver direct = bare(straight, options)) {
@@ -106,16 +109,19 @@ public final class SystemBenchmark implements AutoCloseable {
 
     /** Measures puts like those of {@code etcdctl check perf}, without proxies. */
     public Sample puts(int processes, Duration warmUp, Duration time) {
-        List<InetSocketAddress> addresses = addresses();
+        List<NodeConfig> nodes = environment.nodeConfigs();
         try (Driver puts = new BareLoop(
-                processes,
-                process -> new BareLoop.PutCaller(
-                        system.session(addresses.get(process % addresses.size()), CALL_TIMEOUT)))) {
+                processes, process -> new BareLoop.PutCaller(directSession(nodes.get(process % nodes.size()))))) {
             puts.slice(warmUp, new Tally());
             Tally tally = new Tally();
             puts.slice(time, tally);
             return tally.sample();
         }
+    }
+
+    private Session directSession(NodeConfig node) {
+        return system.connect(
+                ClientContext.of(environment, node.node(), CALL_TIMEOUT).at(straight(node)));
     }
 
     private Driver bare(SessionFactory stores, WorkloadOptions options) {

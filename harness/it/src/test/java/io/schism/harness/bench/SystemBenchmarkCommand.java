@@ -5,10 +5,11 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.ScratchFiles;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,9 +48,9 @@ final class SystemBenchmarkCommand extends Subcommand {
             split = ",",
             paramLabel = "NAME",
             description = "Systems to measure (default: ratis,etcd).")
-    private List<String> systems = Systems.all().stream()
-            .filter(system -> !system.needsProgram())
-            .map(SystemType::name)
+    private List<String> systems = Plugins.installed().systems().stream()
+            .filter(system -> !Binaries.of(system).needsProgram())
+            .map(DatabaseProvider::name)
             .toList();
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "System setting; see test --help-all.")
@@ -93,8 +94,8 @@ final class SystemBenchmarkCommand extends Subcommand {
     public Integer call() throws IOException {
         validateOptions();
         PrintWriter out = out();
-        List<TestedSystem> tested = systems.stream().map(this::system).toList(); // fail early if a binary is missing
-        for (TestedSystem system : tested) {
+        List<Database> tested = systems.stream().map(this::system).toList(); // fail early if a binary is missing
+        for (Database system : tested) {
             String name = system.name();
             Path directory = ScratchFiles.directory("bench");
             try (SystemBenchmark benchmark = SystemBenchmark.start(system, nodes, directory)) {
@@ -114,9 +115,9 @@ final class SystemBenchmarkCommand extends Subcommand {
         return ExitCode.VALID.number();
     }
 
-    private TestedSystem system(String name) {
+    private Database system(String name) {
         try {
-            return Systems.named(name).create(SystemOptions.local(settings, Optional.ofNullable(program)));
+            return plugins().system(name).create(SystemOptions.local(settings, Optional.ofNullable(program)));
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -2,7 +2,7 @@ package io.schism.harness.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ class SystemBenchmarkIT {
     @Test
     void measuresARealClusterWithAndWithoutTheHarness() throws Exception {
         try (SystemBenchmark benchmark =
-                SystemBenchmark.start(Systems.named("ratis").create(), 3, directory)) {
+                SystemBenchmark.start(Plugins.installed().system("ratis").create(), 3, directory)) {
             SystemBenchmark.Row row = benchmark.measure(6, 3, Duration.ofMillis(150), Duration.ofMillis(300));
             SystemBenchmark.Sample puts = benchmark.puts(4, Duration.ofMillis(100), Duration.ofMillis(200));
 

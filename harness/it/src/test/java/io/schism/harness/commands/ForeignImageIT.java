@@ -7,10 +7,11 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.RequiresDocker;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,9 +47,9 @@ class ForeignImageIT {
         NeedsEtcd.version("3.5");
         client = DockerEngine.connect().client();
         images = new LocalImages(client, line -> {});
-        TestedSystem etcd = Systems.named("etcd").create(SystemOptions.local(Map.of(), Optional.of("3.5")));
+        Database etcd = Plugins.installed().system("etcd").create(SystemOptions.local(Map.of(), Optional.of("3.5")));
         version = String.valueOf(etcd.description().get("version"));
-        client.tagImageCmd(images.buildIfMissing(etcd.imageSpec(Optional.empty())), REPOSITORY, "test")
+        client.tagImageCmd(images.buildIfMissing(ImageSpec.of(etcd, Optional.empty())), REPOSITORY, "test")
                 .exec();
     }
 

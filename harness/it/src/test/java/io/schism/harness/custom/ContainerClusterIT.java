@@ -8,9 +8,10 @@ import io.schism.checkers.Verdict;
 import io.schism.harness.Requires;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.RequiresDocker;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.RunOutcome;
-import io.schism.harness.system.catalog.Systems;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,7 +42,7 @@ class ContainerClusterIT {
         RequiresDocker.containers();
         LocalImages images = new LocalImages(DockerEngine.connect().client(), line -> {});
         String image = images.buildIfMissing(
-                Systems.named("etcd").images(List.of("etcd"), line -> {}).get(0));
+                ImageSpec.of(Plugins.installed().system("etcd").create(), Optional.empty()));
 
         RunOutcome outcome = ClusterTest.of(new OneEtcd(image))
                 .faults("kill")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.harness.environment.DoctorCheck;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -100,7 +101,7 @@ class EtcdVersionsIT {
 
     /** Picks one available variant per family, varying the choice by version. */
     private static List<String> faults(String version) {
-        Set<String> availableFaults = new Doctor(Optional.of(version))
+        Set<String> availableFaults = new Doctor(Plugins.installed(), Optional.of(version))
                 .faults("local", "etcd").stream()
                         .filter(DoctorCheck::passed)
                         .map(DoctorCheck::name)

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.family.Controls;
@@ -49,7 +49,7 @@ class ReadmissionIT {
                 .seed(1)
                 .runs(runs)
                 .build();
-        TestedSystem system = Systems.named(name).create();
+        Database system = Plugins.installed().system(name).create();
         RunInfo info = RunFacts.of(configuration, system, 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         try (Environment environment = Environments.create(configuration, system, directory.path(), false, line -> {});

@@ -161,7 +161,7 @@ public final class CheckCommand extends Subcommand {
                 .withRenames(renames);
         List<Task> tasks = new ArrayList<>();
         for (Path path : paths) {
-            CheckSource source = CheckSource.of(path, historyOptions);
+            CheckSource source = CheckSource.of(plugins(), path, historyOptions);
             tasks.add(new Task(source, checker(source)));
         }
         Verdict worst = Verdict.VALID;
@@ -244,10 +244,10 @@ public final class CheckCommand extends Subcommand {
     private Optional<Checker> checker(CheckSource source) {
         try {
             if (model != null) {
-                return Optional.of(source.adapt(model, CheckerChoice.model(model, options())));
+                return Optional.of(source.adapt(model, CheckerChoice.model(plugins(), model, options())));
             }
             return workload != null
-                    ? Optional.of(source.adapt(workload, CheckerChoice.workload(workload, options())))
+                    ? Optional.of(source.adapt(workload, CheckerChoice.workload(plugins(), workload, options())))
                     : source.defaultChecker(options());
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
@@ -278,7 +278,7 @@ public final class CheckCommand extends Subcommand {
     private List<CheckOutput.Checked> checked(Task task, Budget checkBudget) throws IOException {
         List<RecordedHistory> runs = task.source().read();
         Optional<Operation> keyed =
-                independent || (task.checker().isPresent() && !CheckerChoice.isSystemSpecific(workload))
+                independent || (task.checker().isPresent() && !CheckerChoice.isSystemSpecific(plugins(), workload))
                         ? Optional.empty()
                         : IndependentKeys.keyed(runs.get(0).history());
         Optional<CheckSource> splitSource = keyed.filter(first -> runs.stream()
@@ -289,7 +289,8 @@ public final class CheckCommand extends Subcommand {
                 ? List.of("Split values into key and value, as with --independent: "
                         + IndependentKeys.describe(keyed.get()))
                 : List.of();
-        HistoryChecking.Request request = new HistoryChecking.Request(model, workload, options(), checkBudget, repeat);
+        HistoryChecking.Request request =
+                new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
         List<CheckOutput.Checked> results = new ArrayList<>();
         for (RecordedHistory run : splitSource.isPresent() ? splitSource.get().read() : runs) {
             try {

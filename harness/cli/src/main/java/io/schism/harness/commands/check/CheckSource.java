@@ -6,6 +6,7 @@ import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.report.EvidencePage;
 import io.schism.results.store.RunStore;
 import java.io.IOException;
@@ -29,13 +30,13 @@ interface CheckSource {
      *
      * @throws UsageException if the path is a directory without a history; the message suggests a subdirectory with one
      */
-    static CheckSource of(Path path, HistoryOptions options) {
+    static CheckSource of(Plugins plugins, Path path, HistoryOptions options) {
         if (path.equals(INPUT)) {
             return new PlainFile(path, path, options);
         }
         Path directory = RunStore.directoryOf(path);
         if (RecordedRun.at(directory)) {
-            return RecordedRun.of(directory, options);
+            return RecordedRun.of(plugins, directory, options);
         }
         Optional<CheckSource> report = EtcdReportFiles.at(path);
         if (report.isPresent()) {

@@ -8,9 +8,9 @@ import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.CombinedChecker;
 import io.schism.harness.system.Spelling;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +29,9 @@ final class CheckerChoice {
     private CheckerChoice() {}
 
     /** Returns every name that {@code --model} or {@code --workload} accepts. */
-    static SortedSet<String> names() {
+    static SortedSet<String> names(Plugins plugins) {
         SortedSet<String> names = CheckerCatalog.names();
-        workloads().forEach(workload -> names.add(workload.name()));
+        plugins.workloads().forEach(workload -> names.add(workload.name()));
         return names;
     }
 
@@ -41,8 +40,8 @@ final class CheckerChoice {
      *
      * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
-    static Checker model(String name, CheckerOptions options) {
-        return CheckerCatalog.names().contains(name) ? checker(name, options) : workload(name, options);
+    static Checker model(Plugins plugins, String name, CheckerOptions options) {
+        return CheckerCatalog.names().contains(name) ? checker(name, options) : workload(plugins, name, options);
     }
 
     /**
@@ -50,8 +49,8 @@ final class CheckerChoice {
      *
      * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
-    static Checker workload(String name, CheckerOptions options) {
-        Optional<SessionWorkload> workload = find(name);
+    static Checker workload(Plugins plugins, String name, CheckerOptions options) {
+        Optional<SessionWorkload> workload = find(plugins, name);
         if (workload.isPresent()) {
             rejectUnsupportedOptions(workload.get(), options);
             return new WorkloadChecker(name, workload.get().checkers(options));
@@ -60,15 +59,15 @@ final class CheckerChoice {
             return checker(name, options);
         }
         throw new IllegalArgumentException(
-                "there is no workload, model or checker '" + name + "'" + Spelling.hint(name, names()));
+                "there is no workload, model or checker '" + name + "'" + Spelling.hint(name, names(plugins)));
     }
 
     /**
      * Returns the options supported by the checker that {@link #workload} (if {@code workloadFirst}) or {@link #model}
      * would return for this name.
      */
-    static Set<CheckerOptions.Name> optionsOf(String name, boolean workloadFirst) {
-        return find(name)
+    static Set<CheckerOptions.Name> optionsOf(Plugins plugins, String name, boolean workloadFirst) {
+        return find(plugins, name)
                 .filter(workload -> workloadFirst || !CheckerCatalog.names().contains(name))
                 .map(Workload::checkerOptions)
                 .orElseGet(() -> CheckerCatalog.optionsOf(name));
@@ -80,25 +79,21 @@ final class CheckerChoice {
     }
 
     /** Returns the workload with this name. */
-    static Optional<SessionWorkload> find(String name) {
-        return workloads().filter(workload -> workload.name().equals(name)).findFirst();
+    static Optional<SessionWorkload> find(Plugins plugins, String name) {
+        return plugins.workloads().stream()
+                .filter(workload -> workload.name().equals(name))
+                .findFirst();
     }
 
     /**
      * Returns whether the workload is system-specific. Such workloads use their system's history format, such as
      * Maelstrom's.
      */
-    static boolean isSystemSpecific(@Nullable String name) {
+    static boolean isSystemSpecific(Plugins plugins, @Nullable String name) {
         return name != null
-                && find(name).isPresent()
+                && find(plugins, name).isPresent()
                 && Workloads.all().stream()
                         .noneMatch(workload -> workload.name().equals(name));
-    }
-
-    /** Returns the generic and the system-specific workloads. */
-    private static Stream<SessionWorkload> workloads() {
-        return Stream.concat(
-                Workloads.all().stream(), Systems.all().stream().flatMap(system -> system.workloads().stream()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.replay.EtcdReport;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.workloads.catalog.Workloads;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -154,7 +155,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
 
     @Override
     public Optional<Checker> defaultChecker(CheckerOptions options) {
-        CheckerChoice.workload(WORKLOAD, options); // throws if an option has no effect
+        CheckerChoice.rejectUnsupportedOptions(Workloads.named(WORKLOAD), options);
         return Optional.of(EtcdReport.checker());
     }
 

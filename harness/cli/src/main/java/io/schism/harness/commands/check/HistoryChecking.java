@@ -12,6 +12,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.liveness.Liveness;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.CombinedChecker;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,7 +47,12 @@ final class HistoryChecking {
      * @param repeat the number of times to run the checker
      */
     record Request(
-            @Nullable String model, @Nullable String workload, CheckerOptions options, Budget budget, int repeat) {}
+            Plugins plugins,
+            @Nullable String model,
+            @Nullable String workload,
+            CheckerOptions options,
+            Budget budget,
+            int repeat) {}
 
     HistoryChecking(CheckSource source, RecordedHistory recorded, Request request, List<String> notes) {
         this.source = source;
@@ -127,7 +133,8 @@ final class HistoryChecking {
     }
 
     private void applyFormatDefaults() {
-        Set<Name> supportedOptions = CheckerChoice.optionsOf(requireNonNull(name), request.workload() != null);
+        Set<Name> supportedOptions =
+                CheckerChoice.optionsOf(request.plugins(), requireNonNull(name), request.workload() != null);
         if (recorded.initial() != null && options.initial() == null && supportedOptions.contains(Name.INITIAL)) {
             options = options.withInitial(recorded.initial());
             notes.add("Assumed --initial '" + OperationJson.text(recorded.initial())
@@ -141,8 +148,8 @@ final class HistoryChecking {
 
     private Checker checker(CheckerOptions checkerOptions) {
         return request.workload() != null
-                ? CheckerChoice.workload(request.workload(), checkerOptions)
-                : CheckerChoice.model(requireNonNull(name), checkerOptions);
+                ? CheckerChoice.workload(request.plugins(), request.workload(), checkerOptions)
+                : CheckerChoice.model(request.plugins(), requireNonNull(name), checkerOptions);
     }
 
     /** Returns the worst result of all repetitions, and records their median time. */

@@ -9,10 +9,11 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.replica.ReplicaConsistency;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.custom.OwnSystems;
+import io.schism.harness.custom.ClientWorkloads;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.CombinedChecker;
 import io.schism.harness.run.NodeLogScan;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.system.SystemWorkloads;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.CoverageChecker;
@@ -42,13 +43,13 @@ import java.util.stream.Stream;
  * @param run the run stored in it
  * @param options the options for reading the history
  */
-record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implements CheckSource {
+record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions options) implements CheckSource {
     /** Returns whether this path is a run directory. */
     static boolean at(Path path) {
         return Files.exists(path.resolve("run.json")) || Files.exists(path.resolve("history.jsonl"));
     }
 
-    static RecordedRun of(Path path, HistoryOptions options) {
+    static RecordedRun of(Plugins plugins, Path path, HistoryOptions options) {
         try {
             RunDirectory run = RunStore.open(path);
             if (!Files.isReadable(run.historyFile())) {
@@ -58,7 +59,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
             // Schism records operations in real-time order, so the line order can be trusted.
             boolean ordered = options.order() == HistoryOptions.Order.AUTO && Files.exists(run.infoFile());
             HistoryOptions reading = ordered ? options.withOrder(HistoryOptions.Order.LINES) : options;
-            return new RecordedRun(path, run, reading.withTolerateTornEnd(true));
+            return new RecordedRun(plugins, path, run, reading.withTolerateTornEnd(true));
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + (at(path) ? "" : "; specify a run directory or a history file"));
         }
@@ -81,7 +82,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                         + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
         List<Checker> checkers = new ArrayList<>(workload(info)
                 .map(workload -> checkers(workload, info, checkerOptions))
-                .orElseGet(() -> List.of(CheckerChoice.workload(info.workload(), checkerOptions))));
+                .orElseGet(() -> List.of(CheckerChoice.workload(plugins, info.workload(), checkerOptions))));
         replicas().ifPresent(checkers::add);
         checkers.add(new CoverageChecker(info, run.readFaults(), run.readRoles(), run.readSnapshots()));
         Optional<CheckResult> recorded = run.readVerdict();
@@ -103,27 +104,25 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
      * Returns the run's workload, preferring a system-specific one of the same name. An unregistered system must have
      * come from {@code --plugin} or a JUnit test, so the workloads for user-defined systems are searched instead.
      */
-    private static Optional<SessionWorkload> workload(RunInfo info) {
-        List<SessionWorkload> systemWorkloads = Systems.names().contains(info.system())
-                ? Systems.named(info.system()).workloads()
-                : OwnSystems.workloads("");
+    private Optional<SessionWorkload> workload(RunInfo info) {
+        List<SessionWorkload> systemWorkloads = plugins.findSystem(info.system())
+                .map(system -> SystemWorkloads.of(system).workloads())
+                .orElseGet(() -> ClientWorkloads.operations(""));
         return Stream.concat(systemWorkloads.stream(), Workloads.all().stream())
                 .filter(workload -> workload.name().equals(info.workload()))
                 .findFirst();
     }
 
-    private static List<Checker> checkers(Workload workload, RunInfo info, CheckerOptions checkerOptions) {
+    private List<Checker> checkers(Workload workload, RunInfo info, CheckerOptions checkerOptions) {
         CheckerChoice.rejectUnsupportedOptions(workload, checkerOptions);
         return workload.runCheckers(
                 settings(info), checkerOptions.overrides().isEmpty() ? guarantees(info) : checkerOptions);
     }
 
     /** Returns the guarantees that the original run was checked against. */
-    private static CheckerOptions guarantees(RunInfo info) {
-        return Systems.all().stream()
-                .filter(system -> system.name().equals(info.system()))
-                .findFirst()
-                .map(system -> system.guarantees(info.settings()))
+    private CheckerOptions guarantees(RunInfo info) {
+        return plugins.findSystem(info.system())
+                .map(system -> SystemWorkloads.of(system).guarantees(info.settings()))
                 .orElseGet(CheckerOptions::ofDefaults);
     }
 

@@ -1,5 +1,6 @@
 package io.schism.harness.commands.console;
 
+import io.schism.harness.plugin.Plugins;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,6 +19,17 @@ public abstract class Subcommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     protected CommandSpec spec;
+
+    /** Returns the installed plug-ins, and those of {@code --plugin}. */
+    protected final Plugins plugins() {
+        return spec.root().userObject() instanceof Root root ? root.plugins() : Plugins.installed();
+    }
+
+    /** The top-level command, which owns the plug-in registry. */
+    public interface Root {
+        /** Returns the registry of this invocation. */
+        Plugins plugins();
+    }
 
     protected final PrintWriter out() {
         return new SafeWriter(spec.commandLine().getOut());

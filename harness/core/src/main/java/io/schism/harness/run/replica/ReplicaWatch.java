@@ -8,8 +8,9 @@ import io.schism.checkers.replica.Observation.StateHash;
 import io.schism.checkers.replica.Observation.Timing;
 import io.schism.checkers.replica.ReplicaConsistency;
 import io.schism.harness.environment.Environment;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.NodePoll;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Node;
@@ -55,11 +56,16 @@ public final class ReplicaWatch implements AutoCloseable {
     private final CountDownLatch stopSignal = new CountDownLatch(1);
     private final Thread sampler = DaemonThread.of("schism-replicas", this::sample);
 
-    private ReplicaWatch(TestedSystem system, Environment environment, LongSupplier nanos, JsonLines log) {
+    private ReplicaWatch(Database system, Environment environment, LongSupplier nanos, JsonLines log) {
         this.nodes = environment.nodes();
         this.log = log;
         nodes.forEach(node -> watches.put(
-                node, new NodeWatch(node, system.inspect(environment, node, REQUEST_TIMEOUT), nanos, this::record)));
+                node,
+                new NodeWatch(
+                        node,
+                        system.connect(ClientContext.of(environment, node, REQUEST_TIMEOUT)),
+                        nanos,
+                        this::record)));
     }
 
     /**
@@ -68,7 +74,7 @@ public final class ReplicaWatch implements AutoCloseable {
      * @param nanos supplies the nanoseconds since the start of the run
      * @param file the file that stores the responses
      */
-    public static ReplicaWatch start(TestedSystem system, Environment environment, LongSupplier nanos, Path file) {
+    public static ReplicaWatch start(Database system, Environment environment, LongSupplier nanos, Path file) {
         ReplicaWatch watch = new ReplicaWatch(system, environment, nanos, new JsonLines(file));
         watch.sampler.start();
         return watch;

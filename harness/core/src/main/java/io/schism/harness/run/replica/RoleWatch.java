@@ -1,8 +1,9 @@
 package io.schism.harness.run.replica;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.TestedSystem.RoleChange;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.LogPatterns;
+import io.schism.harness.system.LogPatterns.RoleChange;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.target.Node;
 import io.schism.results.store.RoleLog;
@@ -53,10 +54,11 @@ public final class RoleWatch implements AutoCloseable {
     private final CountDownLatch stopSignal = new CountDownLatch(1);
     private final Thread reader = DaemonThread.of("schism-roles", this::read);
 
-    private RoleWatch(TestedSystem system, Environment environment, LongSupplier nanos, RoleLog roles) {
+    private RoleWatch(Database system, Environment environment, LongSupplier nanos, RoleLog roles) {
         this.nanos = nanos;
         this.roles = roles;
-        Optional<String> installed = system.snapshotInstalledMarker();
+        LogPatterns patterns = LogPatterns.of(system);
+        Optional<String> installed = patterns.snapshotInstalledMarker();
         for (Node node : environment.nodes()) {
             environment.liveLog(node).ifPresent(log -> {
                 installed.ifPresent(marker -> snapshots.put(node.name(), 0L));
@@ -66,7 +68,7 @@ public final class RoleWatch implements AutoCloseable {
                             if (installed.filter(line::contains).isPresent()) {
                                 snapshots.merge(node.name(), 1L, Long::sum);
                             }
-                            return system.parseRoleChange(line);
+                            return patterns.parseRoleChange(line);
                         },
                         (time, roleChange) -> {
                             highestTerm.accumulateAndGet(roleChange.term(), Math::max);
@@ -82,7 +84,7 @@ public final class RoleWatch implements AutoCloseable {
      * @param nanos supplies the nanoseconds since the start of the run
      * @param file the file that stores the role changes
      */
-    public static RoleWatch start(TestedSystem system, Environment environment, LongSupplier nanos, Path file) {
+    public static RoleWatch start(Database system, Environment environment, LongSupplier nanos, Path file) {
         RoleWatch watch = new RoleWatch(system, environment, nanos, RoleLog.create(file));
         watch.reader.start();
         return watch;

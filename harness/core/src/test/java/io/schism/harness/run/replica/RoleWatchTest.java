@@ -2,7 +2,7 @@ package io.schism.harness.run.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.system.TestedSystem.RoleChange;
+import io.schism.harness.system.LogPatterns.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -45,12 +45,12 @@ public abstract class OperatorContract {
     final SharedCluster<Environment> cluster = new SharedCluster<>(this::system, this::environment);
 
     protected Environment environment;
-    protected TestedSystem system;
+    protected Database system;
     protected SessionFactory stores;
     protected MembershipControl membership;
     protected AdminControl admin;
 
-    protected abstract TestedSystem system();
+    protected abstract Database system();
 
     protected abstract Environment environment(Path directory);
 
@@ -58,9 +58,9 @@ public abstract class OperatorContract {
     void setUp() {
         environment = cluster.environment();
         system = cluster.system();
-        stores = system.sessionFactory(environment, CALL_TIMEOUT);
-        membership = system.membership(environment).orElseThrow();
-        admin = system.admin(environment).orElseThrow();
+        stores = PinnedSessionFactory.of(system, environment, "register", CALL_TIMEOUT);
+        membership = ((Membership) system).membership(environment);
+        admin = ((Administration) system).admin(environment);
     }
 
     @Test
@@ -98,8 +98,9 @@ public abstract class OperatorContract {
 
         assertThat(addedNode).isNotIn(environment.nodes());
         assertThat(membership.members()).hasSize(4).contains(addedNode);
-        assertThat(system.healthy(environment, addedNode, CALL_TIMEOUT)).isTrue();
-        try (Session session = system.session(environment.clientAddress(addedNode), CALL_TIMEOUT)) {
+        assertThat(system.ready(ClientContext.of(environment, addedNode, CALL_TIMEOUT)))
+                .isTrue();
+        try (Session session = system.connect(ClientContext.of(environment, addedNode, CALL_TIMEOUT))) {
             assertThat(session.capability(KeyValue.class).orElseThrow().get("before"))
                     .map(Versioned::value)
                     .contains("1");
@@ -146,7 +147,7 @@ public abstract class OperatorContract {
             } catch (FaultException refused) {
                 // On a busy machine the election can fail, and another node may lead for a while.
             }
-            return system.leader(environment, PROBE_TIMEOUT).filter(next::equals);
+            return Leadership.of(system).leader(environment, PROBE_TIMEOUT).filter(next::equals);
         });
         assertThatThrownBy(() -> admin.transferLeadership(next)).hasMessageContaining("is already the leader");
     }

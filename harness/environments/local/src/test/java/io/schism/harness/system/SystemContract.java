@@ -66,17 +66,17 @@ public abstract class SystemContract {
             new SharedCluster<>(this::system, directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
 
     protected LocalEnvironment environment;
-    protected TestedSystem system;
+    protected Database system;
     protected SessionFactory stores;
     protected Node leader;
 
-    protected abstract TestedSystem system();
+    protected abstract Database system();
 
     @BeforeEach
     protected void awaitReady() {
         environment = cluster.environment();
         system = cluster.system();
-        stores = system.sessionFactory(environment, CALL_TIMEOUT);
+        stores = PinnedSessionFactory.of(system, environment, "register", CALL_TIMEOUT);
         leader = cluster.awaitReady();
     }
 
@@ -146,14 +146,15 @@ public abstract class SystemContract {
         Node next = Await.until(
                 "a new leader",
                 START_TIMEOUT,
-                () -> system.leader(environment, PROBE_TIMEOUT).filter(node -> !node.equals(leader)));
+                () -> Leadership.of(system).leader(environment, PROBE_TIMEOUT).filter(node -> !node.equals(leader)));
         assertThat(next).isNotEqualTo(leader);
         try (Session dead = stores.open(indexOf(leader))) {
             KeyValue store = dead.capability(KeyValue.class).orElseThrow();
             StoreException refused =
                     catchThrowableOfType(StoreException.class, () -> store.put("to a dead node", "no"));
             assertThat(refused.kind()).isEqualTo(Kind.NOT_SENT);
-            assertThat(system.healthy(environment, leader, PROBE_TIMEOUT)).isFalse();
+            assertThat(system.ready(ClientContext.of(environment, leader, PROBE_TIMEOUT)))
+                    .isFalse();
 
             environment.processes().start(leader);
 
@@ -189,8 +190,8 @@ public abstract class SystemContract {
     void timesOutOnPausedNodeAndRecoversAfterResume() {
         Node paused = leader;
         try (Session session = stores.open(indexOf(paused));
-                Session shortTimeoutSession =
-                        system.sessionFactory(environment, PROBE_TIMEOUT).open(indexOf(paused))) {
+                Session shortTimeoutSession = PinnedSessionFactory.of(system, environment, "register", PROBE_TIMEOUT)
+                        .open(indexOf(paused))) {
             KeyValue store = session.capability(KeyValue.class).orElseThrow();
             KeyValue shortTimeoutStore =
                     shortTimeoutSession.capability(KeyValue.class).orElseThrow();
@@ -215,8 +216,8 @@ public abstract class SystemContract {
     @Test
     void replacesIsolatedLeaderAndRecoversAfterHeal() {
         Node isolatedLeader = leader;
-        try (Session isolated =
-                        system.sessionFactory(environment, PROBE_TIMEOUT).open(indexOf(isolatedLeader));
+        try (Session isolated = PinnedSessionFactory.of(system, environment, "register", PROBE_TIMEOUT)
+                        .open(indexOf(isolatedLeader));
                 Session majority = stores.open(indexOf(follower()))) {
             KeyValue old = isolated.capability(KeyValue.class).orElseThrow();
             retryUntilSuccess("a write before", START_TIMEOUT, () -> old.put("k", "before"));
@@ -226,12 +227,14 @@ public abstract class SystemContract {
                 Await.until(
                         "a new leader",
                         START_TIMEOUT,
-                        () -> system.leader(environment, PROBE_TIMEOUT).filter(node -> !node.equals(isolatedLeader)));
+                        () -> Leadership.of(system)
+                                .leader(environment, PROBE_TIMEOUT)
+                                .filter(node -> !node.equals(isolatedLeader)));
                 KeyValue store = majority.capability(KeyValue.class).orElseThrow();
                 retryUntilSuccess("the majority serves", START_TIMEOUT, () -> store.put("k", "during"));
                 assertThat(catchThrowableOfType(StoreException.class, () -> old.put("k", "lost")))
                         .isNotNull();
-                assertThat(system.healthy(environment, isolatedLeader, PROBE_TIMEOUT))
+                assertThat(system.ready(ClientContext.of(environment, isolatedLeader, PROBE_TIMEOUT)))
                         .isFalse();
                 assertThat(partition.affected()).isPositive();
             }
@@ -359,11 +362,11 @@ public abstract class SystemContract {
         Node next = follower();
         Await.until("the new leader", START_TIMEOUT, () -> {
             try {
-                system.admin(environment).orElseThrow().transferLeadership(next);
+                ((Administration) system).admin(environment).transferLeadership(next);
             } catch (FaultException notYet) {
                 // On a busy machine an election may be in progress.
             }
-            return system.leader(environment, PROBE_TIMEOUT).filter(next::equals);
+            return Leadership.of(system).leader(environment, PROBE_TIMEOUT).filter(next::equals);
         });
     }
 
@@ -373,7 +376,7 @@ public abstract class SystemContract {
         try (Session session = stores.open(2)) {
             session.capability(KeyValue.class).orElseThrow().put("k", "v");
         }
-        assertThat(system.admin(environment).orElseThrow().perform(Action.SNAPSHOT, node))
+        assertThat(((Administration) system).admin(environment).perform(Action.SNAPSHOT, node))
                 .contains("a snapshot");
     }
 

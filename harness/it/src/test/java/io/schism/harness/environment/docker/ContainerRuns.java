@@ -3,10 +3,11 @@ package io.schism.harness.environment.docker;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.harness.Requires;
 import io.schism.harness.SharedCluster;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.environment.docker.sidecar.ExecSession;
 import io.schism.harness.environment.machine.MachineShell;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class ContainerRuns {
                 () -> {
                     RequiresDocker.containers();
                     Requires.etcd();
-                    return Systems.named("etcd").create();
+                    return Plugins.installed().system("etcd").create();
                 },
                 logs -> {
                     DockerEngine engine = DockerEngine.connect();
@@ -41,8 +42,8 @@ final class ContainerRuns {
                             options(
                                     run,
                                     nodes,
-                                    images.buildIfMissing(
-                                            Systems.named("etcd").create().imageSpec(Optional.empty())),
+                                    images.buildIfMissing(ImageSpec.of(
+                                            Plugins.installed().system("etcd").create(), Optional.empty())),
                                     images,
                                     logs));
                 });

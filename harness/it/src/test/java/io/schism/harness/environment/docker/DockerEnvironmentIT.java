@@ -11,8 +11,11 @@ import io.schism.harness.Await;
 import io.schism.harness.SharedCluster;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Provisioning;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Leadership;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.CpuControl;
@@ -56,7 +59,7 @@ class DockerEnvironmentIT {
     @RegisterExtension
     static final SharedCluster<DockerEnvironment> CLUSTER = ContainerRuns.etcd(RUN, 3);
 
-    private static TestedSystem etcd;
+    private static Database etcd;
     private static DockerEnvironment cluster;
     private static List<Node> nodes;
 
@@ -88,7 +91,7 @@ class DockerEnvironmentIT {
         cluster.processes().pause(node);
 
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
-        assertThat(etcd.healthy(cluster, node, PROBE_TIMEOUT)).isFalse();
+        assertThat(etcd.ready(ClientContext.of(cluster, node, PROBE_TIMEOUT))).isFalse();
         cluster.processes().resume(node);
         assertThat(cluster.processes().state(node)).isEqualTo(State.RUNNING);
         assertThat(cluster.processes().pid(node)).contains(pid);
@@ -163,7 +166,7 @@ class DockerEnvironmentIT {
         clocks.skew(node, new Skew(Duration.ofMinutes(-5), 0), Skew.NONE);
 
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
-        assertThat(etcd.healthy(cluster, node, PROBE_TIMEOUT)).isFalse();
+        assertThat(etcd.ready(ClientContext.of(cluster, node, PROBE_TIMEOUT))).isFalse();
         clocks.reset(node);
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
         cluster.processes().resume(node);
@@ -178,7 +181,7 @@ class DockerEnvironmentIT {
         freezer.freeze(node);
 
         assertThat(freezer.frozen(node)).isTrue();
-        assertThat(etcd.healthy(cluster, node, PROBE_TIMEOUT)).isFalse();
+        assertThat(etcd.ready(ClientContext.of(cluster, node, PROBE_TIMEOUT))).isFalse();
         cluster.clocks().orElseThrow().skew(node, new Skew(Duration.ofMinutes(5), 0), Skew.NONE);
         assertThat(freezer.frozen(node)).as("after its clock was changed").isTrue();
         cluster.clocks().orElseThrow().reset(node);
@@ -224,16 +227,18 @@ class DockerEnvironmentIT {
                 ActiveLinkImpairment clientPartition =
                         cluster.network().impair(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, other)))) {
             Await.until("packets on the cut links", () -> cut.affected() > 0);
-            assertThat(etcd.healthy(cluster, other, PROBE_TIMEOUT))
+            assertThat(etcd.ready(ClientContext.of(cluster, other, PROBE_TIMEOUT)))
                     .as("node is partitioned from clients")
                     .isFalse();
             clientPartition.close();
             Await.until(
                     "another leader",
-                    () -> etcd.leader(cluster, PROBE_TIMEOUT)
+                    () -> Leadership.of(etcd)
+                            .leader(cluster, PROBE_TIMEOUT)
                             .filter(now -> !now.equals(leader))
                             .isPresent());
-            assertThat(etcd.healthy(cluster, leader, PROBE_TIMEOUT)).isFalse();
+            assertThat(etcd.ready(ClientContext.of(cluster, leader, PROBE_TIMEOUT)))
+                    .isFalse();
         }
         CLUSTER.awaitReady();
     }
@@ -384,7 +389,7 @@ class DockerEnvironmentIT {
 
     private DockerOptions options(String run) {
         LocalImages images = new LocalImages(client(), line -> {});
-        return ContainerRuns.options(run, 3, images.buildIfMissing(etcd.imageSpec(Optional.empty())), images, logs);
+        return ContainerRuns.options(run, 3, images.buildIfMissing(ImageSpec.of(etcd, Optional.empty())), images, logs);
     }
 
     private static DockerClient client() {

@@ -2,20 +2,21 @@ package io.schism.harness.environment.docker;
 
 import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.target.AdminControl.Action;
 import java.nio.file.Path;
 import java.util.Optional;
 
 class EtcdContainersOperatorIT extends OperatorContract {
     @Override
-    protected TestedSystem system() {
+    protected Database system() {
         RequiresDocker.containers();
         Requires.etcd();
-        return Systems.named("etcd").create();
+        return Plugins.installed().system("etcd").create();
     }
 
     @Override
@@ -27,7 +28,7 @@ class EtcdContainersOperatorIT extends OperatorContract {
                 ContainerRuns.options(
                         "members-" + ProcessHandle.current().pid() + "-" + System.nanoTime(),
                         3,
-                        images.buildIfMissing(system().imageSpec(Optional.empty())),
+                        images.buildIfMissing(ImageSpec.of(system(), Optional.empty())),
                         images,
                         directory));
     }

@@ -1,9 +1,11 @@
 package io.schism.harness.environment.docker;
 
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Leadership;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -54,11 +56,11 @@ final class FaultLatency {
         PrintStream out = System.out;
         DockerEngine engine = DockerEngine.connect();
         LocalImages images = new LocalImages(engine.client(), out::println);
-        TestedSystem etcd = Systems.named("etcd").create();
+        Database etcd = Plugins.installed().system("etcd").create();
         DockerOptions options = ContainerRuns.options(
                 "latency-" + ProcessHandle.current().pid(),
                 5,
-                images.buildIfMissing(etcd.imageSpec(Optional.empty())),
+                images.buildIfMissing(ImageSpec.of(etcd, Optional.empty())),
                 images,
                 Files.createTempDirectory("schism-latency-"));
         try (DockerEnvironment cluster = DockerEnvironment.create(engine, options)) {
@@ -107,7 +109,7 @@ final class FaultLatency {
                 healMillis[ITERATIONS / 2]);
     }
 
-    private record View(DockerEnvironment cluster, TestedSystem system) implements ClusterView {
+    private record View(DockerEnvironment cluster, Database system) implements ClusterView {
         @Override
         public List<Node> nodes() {
             return cluster.nodes();
@@ -115,7 +117,7 @@ final class FaultLatency {
 
         @Override
         public Optional<Node> leader() {
-            return system.leader(cluster, Duration.ofMillis(700));
+            return Leadership.of(system).leader(cluster, Duration.ofMillis(700));
         }
     }
 }

@@ -3,19 +3,20 @@ package io.schism.harness.environment.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.target.AdminControl.Action;
 import java.nio.file.Path;
 import java.util.Optional;
 
 class RaftContainersOperatorIT extends OperatorContract {
     @Override
-    protected TestedSystem system() {
+    protected Database system() {
         RequiresDocker.containers();
-        return Systems.named("ratis").create();
+        return Plugins.installed().system("ratis").create();
     }
 
     @Override
@@ -27,7 +28,7 @@ class RaftContainersOperatorIT extends OperatorContract {
                 ContainerRuns.options(
                         "raft-members-" + ProcessHandle.current().pid() + "-" + System.nanoTime(),
                         3,
-                        images.buildIfMissing(system().imageSpec(Optional.empty())),
+                        images.buildIfMissing(ImageSpec.of(system(), Optional.empty())),
                         images,
                         directory));
     }

@@ -2,9 +2,10 @@ package io.schism.harness.environment.ssh;
 
 import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.etcd.EtcdType;
+import io.schism.harness.system.etcd.EtcdProvider;
 import io.schism.nemesis.target.AdminControl.Action;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,8 +36,8 @@ final class EtcdMachinesOperatorIT extends OperatorContract {
     }
 
     @Override
-    protected TestedSystem system() {
-        return new EtcdType().create();
+    protected Database system() {
+        return new EtcdProvider().create();
     }
 
     @Override
@@ -48,7 +49,7 @@ final class EtcdMachinesOperatorIT extends OperatorContract {
                         List.of("m1", "m2", "m3", "m4"),
                         3,
                         directory,
-                        program -> system().imageSpec(Optional.of(program)),
+                        program -> ImageSpec.of(system(), Optional.of(program)),
                         Optional.empty(),
                         line -> {}));
     }

@@ -11,9 +11,11 @@ import io.schism.harness.Await;
 import io.schism.harness.Requires;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.Administration;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.Node;
 import io.schism.results.store.ObservationLog;
@@ -53,7 +55,7 @@ class CorruptedReplicaIT {
     @Test
     void detectsCorruptedEtcdDatabase() throws Exception {
         Requires.etcd();
-        TestedSystem etcd = Systems.named("etcd").create();
+        Database etcd = Plugins.installed().system("etcd").create();
         try (LocalEnvironment nodes = started(etcd)) {
             write(etcd, nodes, "key", ORIGINAL_VALUE);
             assertThat(check(etcd, nodes, "healthy").verdict()).isEqualTo(Verdict.VALID);
@@ -71,7 +73,7 @@ class CorruptedReplicaIT {
     @Test
     void detectsEtcdNodeThatSkippedAnEntry() throws Exception {
         Requires.etcd();
-        TestedSystem etcd = Systems.named("etcd").create();
+        Database etcd = Plugins.installed().system("etcd").create();
         try (LocalEnvironment nodes = started(etcd)) {
             write(etcd, nodes, "key", ORIGINAL_VALUE);
             Path database = data().resolve("member/snap/db");
@@ -93,12 +95,12 @@ class CorruptedReplicaIT {
 
     @Test
     void detectsCorruptedRatisSnapshot() throws Exception {
-        TestedSystem ratis = Systems.named("ratis").create();
+        Database ratis = Plugins.installed().system("ratis").create();
         try (LocalEnvironment nodes = started(ratis)) {
             write(ratis, nodes, "key", ORIGINAL_VALUE);
             assertThat(check(ratis, nodes, "healthy").verdict()).isEqualTo(Verdict.VALID);
 
-            ratis.admin(nodes).orElseThrow().perform(Action.SNAPSHOT, CORRUPTED_NODE);
+            ((Administration) ratis).admin(nodes).perform(Action.SNAPSHOT, CORRUPTED_NODE);
             nodes.processes().kill(CORRUPTED_NODE);
             for (Path snapshot : snapshots()) {
                 corrupt(snapshot);
@@ -113,16 +115,16 @@ class CorruptedReplicaIT {
         }
     }
 
-    private static boolean reads(TestedSystem system, LocalEnvironment nodes) {
-        try (Session session = system.session(nodes.clientAddress(new Node("n1")), Duration.ofSeconds(1))) {
+    private static boolean reads(Database system, LocalEnvironment nodes) {
+        try (Session session = system.connect(ClientContext.of(nodes, new Node("n1"), Duration.ofSeconds(1)))) {
             return session.capability(KeyValue.class).orElseThrow().get("key").isPresent();
         } catch (StoreException noLeader) {
             return false;
         }
     }
 
-    private static long applied(TestedSystem system, LocalEnvironment nodes) {
-        try (Session session = system.session(nodes.clientAddress(new Node("n1")), START_TIMEOUT)) {
+    private static long applied(Database system, LocalEnvironment nodes) {
+        try (Session session = system.connect(ClientContext.of(nodes, new Node("n1"), START_TIMEOUT))) {
             return session.capability(Replica.class).orElseThrow().status().appliedIndex();
         }
     }
@@ -150,21 +152,21 @@ class CorruptedReplicaIT {
         assertThat(result.reason()).contains("the state hashes differ, n1, n2 vs. n3");
     }
 
-    private LocalEnvironment started(TestedSystem system) {
+    private LocalEnvironment started(Database system) {
         LocalEnvironment nodes = LocalEnvironment.create(LocalLayout.of(3, directory));
         nodes.start(system);
         Readiness.await(nodes, system, START_TIMEOUT);
         return nodes;
     }
 
-    private static void write(TestedSystem system, LocalEnvironment nodes, String key, String value) {
-        try (Session session = system.session(nodes.clientAddress(new Node("n1")), START_TIMEOUT)) {
+    private static void write(Database system, LocalEnvironment nodes, String key, String value) {
+        try (Session session = system.connect(ClientContext.of(nodes, new Node("n1"), START_TIMEOUT))) {
             session.capability(KeyValue.class).orElseThrow().put(key, value);
         }
     }
 
     /** Collects the replicas' state hashes and checks them for divergence. */
-    private CheckResult check(TestedSystem system, LocalEnvironment nodes, String name) throws IOException {
+    private CheckResult check(Database system, LocalEnvironment nodes, String name) throws IOException {
         Readiness.await(nodes, system, START_TIMEOUT);
         Path file = directory.resolve(name + ".jsonl");
         try (ReplicaWatch watch = ReplicaWatch.start(system, nodes, System::nanoTime, file)) {

@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.harness.SharedCluster;
+import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
 import io.schism.harness.environment.process.SearchPath;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.FaultControls;
+import io.schism.harness.system.Lifecycle;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.etcd.EtcdType;
+import io.schism.harness.system.etcd.EtcdProvider;
 import io.schism.harness.system.etcd.NeedsEtcd;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.ApiServerControl.Signal;
+import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.workloads.client.GuardedObjects;
@@ -50,15 +57,16 @@ class ApiServersIT {
             () -> {
                 assumeTrue(SearchPath.find(PROGRAM).isPresent(), "needs a kube-apiserver on the PATH");
                 NeedsEtcd.version("3.7");
-                return new EtcdType().create(SystemOptions.local(Map.of("api-server", PROGRAM), Optional.of("3.7")));
+                return new EtcdProvider()
+                        .create(SystemOptions.local(Map.of("api-server", PROGRAM), Optional.of("3.7")));
             },
             directory -> LocalEnvironment.create(LocalLayout.of(1, directory)));
 
     @Test
     void supportsAllWorkloadOperations() {
         cluster.awaitReady();
-        try (Session session = cluster.system()
-                .sessionFactory(cluster.environment(), CALL_TIMEOUT)
+        try (Session session = PinnedSessionFactory.of(
+                        cluster.system(), cluster.environment(), "register", CALL_TIMEOUT)
                 .open(0)) {
             GuardedObjects objects = session.require(GuardedObjects.class);
 
@@ -106,12 +114,12 @@ class ApiServersIT {
     void isUnhealthyWhilePausedAndRestartsAfterKill() {
         cluster.awaitReady();
         Node node = new Node("n1");
-        ApiServerControl servers = cluster.system().apiServerControl().orElseThrow();
+        ApiServerControl servers = apiServerControl();
         long pid = servers.pid(node).orElseThrow();
 
         servers.signal(pid, Signal.STOP);
         assertThat(servers.state(pid)).isEqualTo(State.PAUSED);
-        assertThat(cluster.system().healthy(cluster.environment(), node, Duration.ofSeconds(1)))
+        assertThat(cluster.system().ready(ClientContext.of(cluster.environment(), node, Duration.ofSeconds(1))))
                 .isFalse();
         servers.signal(pid, Signal.CONT);
         cluster.awaitReady();
@@ -127,7 +135,7 @@ class ApiServersIT {
         cluster.awaitReady();
         assertThat(files()).isNotEmpty();
 
-        cluster.system().finish();
+        Lifecycle.of(cluster.system()).finish();
 
         assertThat(files()).isEmpty();
         assertThat(ProcessHandle.current().descendants().map(each -> each.info().command()))
@@ -163,5 +171,12 @@ class ApiServersIT {
             }
         }
         return events;
+    }
+
+    private ApiServerControl apiServerControl() {
+        Environment environment = cluster.environment();
+        Controls.Builder controls = Controls.builder(null, environment.processes(), environment.network());
+        ((FaultControls) cluster.system()).addControls(environment, controls);
+        return controls.build().get(Control.API_SERVERS);
     }
 }

@@ -7,6 +7,7 @@ import io.schism.harness.campaign.RunProcess.Outcome;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.docker.DockerCleanup;
 import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.FaultWindow;
@@ -111,6 +112,7 @@ public final class Campaign {
      * @throws EnvironmentException if nothing can be tested on this machine
      */
     public Campaign(
+            Plugins plugins,
             List<String> schism,
             CampaignDirectory campaignDirectory,
             Duration budget,
@@ -119,11 +121,12 @@ public final class Campaign {
             int shards,
             long keep,
             Consumer<String> progress) {
-        this(schism, campaignDirectory, budget, matrix, shard, shards, keep, progress, System::nanoTime);
+        this(plugins, schism, campaignDirectory, budget, matrix, shard, shards, keep, progress, System::nanoTime);
     }
 
     /** Creates a campaign with an injected nanosecond clock. */
     Campaign(
+            Plugins plugins,
             List<String> schism,
             CampaignDirectory campaignDirectory,
             Duration budget,
@@ -133,10 +136,22 @@ public final class Campaign {
             long keep,
             Consumer<String> progress,
             LongSupplier clock) {
-        this(schism, campaignDirectory, budget, matrix, shard, shards, keep, progress, clock, CampaignTarget::of);
+        this(
+                plugins,
+                schism,
+                campaignDirectory,
+                budget,
+                matrix,
+                shard,
+                shards,
+                keep,
+                progress,
+                clock,
+                CampaignTarget::of);
     }
 
     private Campaign(
+            Plugins plugins,
             List<String> schism,
             CampaignDirectory campaignDirectory,
             Duration budget,
@@ -149,7 +164,7 @@ public final class Campaign {
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets) {
         this.clock = clock;
         this.startNanos = clock.getAsLong();
-        this.matrix = matrix.map(MatrixFile::read).orElse(Matrix.ALL);
+        this.matrix = matrix.map(file -> MatrixFile.read(plugins, file)).orElseGet(() -> Matrix.all(plugins));
         this.targets = findTargets.apply(this.matrix, progress);
         if (targets.stream().noneMatch(CampaignTarget::usable)) {
             throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
@@ -196,8 +211,13 @@ public final class Campaign {
      * @throws IllegalArgumentException if the matrix is invalid
      */
     public static List<String> preview(
-            CampaignDirectory campaignDirectory, Duration budget, Optional<Path> matrix, Consumer<String> progress) {
+            Plugins plugins,
+            CampaignDirectory campaignDirectory,
+            Duration budget,
+            Optional<Path> matrix,
+            Consumer<String> progress) {
         return new Campaign(
+                        plugins,
                         List.of(),
                         campaignDirectory,
                         budget,
@@ -218,7 +238,10 @@ public final class Campaign {
 
     private CampaignPlan plan(EarlierCampaigns earlier) {
         return new CampaignPlan(
-                targets.stream().filter(CampaignTarget::usable).toList(), earlier, campaignDirectory.day());
+                matrix.plugins(),
+                targets.stream().filter(CampaignTarget::usable).toList(),
+                earlier,
+                campaignDirectory.day());
     }
 
     private CampaignReport runLocked() {
@@ -337,7 +360,7 @@ public final class Campaign {
 
     private CampaignRun executeAndRecord(int number, PlannedRun planned) {
         Instant started = Instant.now();
-        CampaignRun run = execute(number, planned.withAdaptedRate(campaignDirectory.runs()), started);
+        CampaignRun run = execute(number, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), started);
         retryIfDiskFull(() -> campaignDirectory.add(run));
         process.recorded();
         long left = left().toMinutes();
@@ -445,6 +468,7 @@ public final class Campaign {
         }
         try {
             Shrink shrink = new Shrink(
+                    matrix.plugins(),
                     schism,
                     RunStore.open(campaignDirectory.path().resolve(run.directory())),
                     share,

@@ -1,6 +1,7 @@
 package io.schism.harness.campaign;
 
 import io.schism.checkers.Formats;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.campaign.CampaignRun;
 import io.schism.results.campaign.EarlierCampaigns;
@@ -24,9 +25,9 @@ final class CampaignPlan {
     private final Deque<PlannedRun> reruns = new ArrayDeque<>();
     private int number;
 
-    CampaignPlan(List<CampaignTarget> targets, EarlierCampaigns earlier, String day) {
+    CampaignPlan(Plugins plugins, List<CampaignTarget> targets, EarlierCampaigns earlier, String day) {
         this.targets = targets;
-        this.chooser = new RunChooser(targets, day.hashCode());
+        this.chooser = new RunChooser(plugins, targets, day.hashCode());
         earlier.runs().forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
         earlier.unresolvedFailures().stream()
                 .filter(run -> targets.stream().anyMatch(target -> target.name().equals(run.target())))

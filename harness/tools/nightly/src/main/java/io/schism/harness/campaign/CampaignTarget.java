@@ -3,12 +3,15 @@ package io.schism.harness.campaign;
 import io.schism.harness.campaign.Matrix.Entry;
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.Doctor;
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.SystemType;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.system.SystemWorkloads;
+import io.schism.harness.system.TestDefaults;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -85,11 +88,11 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
      * Returns the options that enable the system's internal assertions; empty if the target already sets one of these
      * options.
      */
-    List<String> selfChecks() {
+    List<String> selfChecks(Plugins plugins) {
         Map<String, String> settings = new TreeMap<>();
-        Systems.all().stream()
+        plugins.systems().stream()
                 .filter(type -> Collections.indexOfSubList(options, List.of("--system", type.name())) >= 0)
-                .forEach(type -> settings.putAll(type.selfCheckSettings()));
+                .forEach(type -> settings.putAll(TestDefaults.of(type).selfCheckSettings()));
         if (options.stream().anyMatch(option -> settings.containsKey(option.split("=", 2)[0]))) {
             return List.of();
         }
@@ -109,7 +112,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
             Entry entry = matrix.targets().get(i);
             String pointer = "/targets/" + i;
             boolean probe = trusted || !entry.mayNameExecutables();
-            check(entry, pointer, matrix.file(), probe);
+            check(matrix.plugins().system(entry.system()), entry, pointer, matrix.file(), probe);
             CampaignTarget target;
             try {
                 target = probe ? probed(entry, matrix, progress) : unprobed(entry, matrix, progress);
@@ -130,16 +133,15 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
     /**
      * Validates each field of a matrix entry separately, so that an error names the field's line in the matrix file.
      */
-    private static void check(Entry entry, String pointer, MatrixFile file, boolean probe) {
-        SystemType type = Systems.named(entry.system());
+    private static void check(DatabaseProvider type, Entry entry, String pointer, MatrixFile file, boolean probe) {
         new TreeMap<>(entry.set()).forEach((name, value) -> {
             try {
-                var unused = Settings.of(type.settings(), Map.of(name, value));
+                var unused = Settings.of(type.parameters(), Map.of(name, value));
             } catch (IllegalArgumentException e) {
                 throw file.invalid(pointer + "/set/" + name, String.valueOf(e.getMessage()));
             }
         });
-        entry.version().flatMap(type::unsupportedReason).ifPresent(reason -> {
+        entry.version().flatMap(Binaries.of(type)::unsupportedReason).ifPresent(reason -> {
             throw file.invalid(pointer + "/version", reason);
         });
         if (!probe) {
@@ -154,7 +156,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
 
     private static List<CampaignTarget> discover(Matrix matrix, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
-        for (DoctorCheck finding : new Doctor(Optional.empty()).machine()) {
+        for (DoctorCheck finding : new Doctor(matrix.plugins(), Optional.empty()).machine()) {
             if (List.of("local", "docker").contains(finding.name())) {
                 if (finding.passed()) {
                     targets.addAll(in(finding.name(), matrix, progress));
@@ -168,14 +170,16 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
 
     private static List<CampaignTarget> in(String environment, Matrix matrix, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
-        for (SystemType system : Systems.added().isEmpty() ? Systems.all() : Systems.added()) {
-            if (system.needsProgram()) {
+        Plugins plugins = matrix.plugins();
+        for (DatabaseProvider system : plugins.userSystems().isEmpty() ? plugins.systems() : plugins.userSystems()) {
+            Binaries binaries = Binaries.of(system);
+            if (binaries.needsProgram()) {
                 continue;
             }
-            if (system.programs().isEmpty()) {
+            if (binaries.programs().isEmpty()) {
                 progress.accept("skipped " + system.name() + ": not installed; see ./schism doctor");
             }
-            for (Optional<String> program : system.programs()) {
+            for (Optional<String> program : binaries.programs()) {
                 try {
                     targets.add(probed(
                             new Entry(system.name(), environment, List.of(), program, Map.of(), 1), matrix, progress));
@@ -193,16 +197,17 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
      * programs that the matrix entry names.
      */
     private static CampaignTarget probed(Entry entry, Matrix matrix, Consumer<String> progress) {
-        TestedSystem system = Systems.named(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
-        List<DoctorCheck> faults =
-                new Doctor(entry.version(), entry.hosts()).faults(entry.environment(), entry.system());
+        Database system =
+                matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
+        List<DoctorCheck> faults = new Doctor(matrix.plugins(), entry.version(), entry.hosts())
+                .faults(entry.environment(), entry.system());
         String version = system.description().getOrDefault("version", "");
         return of(entry, matrix, version, system.capabilities()::containsAll, faults, progress);
     }
 
     /** Creates a target from the matrix entry alone, assuming that every workload and fault is available. */
     private static CampaignTarget unprobed(Entry entry, Matrix matrix, Consumer<String> progress) {
-        List<DoctorCheck> faults = FaultCatalog.standard().families().stream()
+        List<DoctorCheck> faults = matrix.plugins().faults().families().stream()
                 .flatMap(family -> family.variants().stream()
                         .map(variant -> new DoctorCheck(FaultLabel.of(family.name(), variant.name()), true, "")))
                 .toList();
@@ -220,7 +225,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
             Predicate<List<Class<?>>> supports,
             List<DoctorCheck> faults,
             Consumer<String> progress) {
-        SystemType type = Systems.named(entry.system());
+        DatabaseProvider type = matrix.plugins().system(entry.system());
         StringBuilder name = new StringBuilder((type.name() + " " + release).strip());
         List<String> options = new ArrayList<>(List.of("--system", type.name(), "--env", entry.environment()));
         if (!entry.hosts().isEmpty()) {
@@ -237,15 +242,16 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
             name.append(' ').append(key).append('=').append(value);
         });
         List<SessionWorkload> requestedWorkloads = matrix.workloads().isEmpty()
-                ? type.nightlyWorkloads()
-                : type.workloads().stream()
+                ? SystemWorkloads.of(type).nightlyWorkloads()
+                : SystemWorkloads.of(type).workloads().stream()
                         .filter(workload -> matrix.workloads().contains(workload.name()))
                         .toList();
         name.append(", ").append(entry.environment());
-        List<String> available = available(faults);
+        FaultCatalog catalog = matrix.plugins().faults();
+        List<String> available = available(catalog, faults);
         for (String fault : matrix.faults()) {
             if (!Matrix.selectsAny(fault, available)) {
-                progress.accept("skipped " + fault + " on " + name + ": " + whyUnavailable(fault, faults));
+                progress.accept("skipped " + fault + " on " + name + ": " + whyUnavailable(catalog, fault, faults));
             }
         }
         return new CampaignTarget(
@@ -276,39 +282,37 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
      *
      * @throws EnvironmentException if the doctor checks report that no node can be started
      */
-    private static List<String> available(List<DoctorCheck> findings) {
+    private static List<String> available(FaultCatalog catalog, List<DoctorCheck> findings) {
         List<String> faults = new ArrayList<>();
         for (DoctorCheck finding : findings) {
             if (FaultLabel.parse(finding.name()).variant().isEmpty()) {
                 if (!finding.passed()) {
                     throw new EnvironmentException(finding.message());
                 }
-            } else if (unavailable(finding).isEmpty()) {
+            } else if (unavailable(catalog, finding).isEmpty()) {
                 faults.add(finding.name());
             }
         }
         return faults;
     }
 
-    private static String whyUnavailable(String fault, List<DoctorCheck> findings) {
+    private static String whyUnavailable(FaultCatalog catalog, String fault, List<DoctorCheck> findings) {
         return findings.stream()
                 .filter(finding -> Matrix.selectsAny(fault, List.of(finding.name())))
-                .flatMap(finding -> unavailable(finding).stream())
+                .flatMap(finding -> unavailable(catalog, finding).stream())
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Returns why a campaign cannot use the fault that this doctor check covers, or empty if it can. */
-    private static Optional<String> unavailable(DoctorCheck fault) {
+    private static Optional<String> unavailable(FaultCatalog catalog, DoctorCheck fault) {
         if (!fault.passed()) {
             return Optional.of(fault.message());
         }
         FaultLabel label = FaultLabel.parse(fault.name());
         Optional<String> excluded = fault.name().startsWith(CORRUPT_FILE_PREFIX)
                 ? Optional.of("systems are not expected to survive it")
-                : FaultCatalog.standard()
-                        .variant(label.fault(), label.variant())
-                        .onlyOnDemand();
+                : catalog.variant(label.fault(), label.variant()).onlyOnDemand();
         return excluded.map(reason -> "only ./schism test injects it (" + reason + ")");
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.harness.campaign;
 
 import io.schism.harness.campaign.FailureCheck.Count;
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.report.CommandLine;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
  */
 record KnownBugSnippet(String name, Setup reproduction, Setup control, Count failures) {
     /** Returns the entry's source code, with placeholders for the bug's explanation and the time to reproduce it. */
-    String toJava() {
+    String toJava(Plugins plugins) {
         String faults = String.join(
                 ", ",
                 reproduction.faults().stream()
@@ -33,7 +33,7 @@ record KnownBugSnippet(String name, Setup reproduction, Setup control, Count fai
                         name,
                         reproduction.options().get("system"),
                         faults.isEmpty() ? "none" : faults,
-                        Systems.workload(String.valueOf(reproduction.options().get("workload")))
+                        plugins.workload(String.valueOf(reproduction.options().get("workload")))
                                 .description()
                                 .guarantee(),
                         arguments(reproduction),

@@ -1,12 +1,13 @@
 package io.schism.harness.campaign;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.Formats;
 import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Spelling;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Durations;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits the service limits that every run must meet
  * @param accept the known bugs from {@link KnownBugs} that do not make the campaign invalid
  * @param file the source file, for error messages
+ * @param plugins the registry in which the names are looked up
  */
 record Matrix(
         List<Entry> targets,
@@ -53,11 +55,16 @@ record Matrix(
         List<String> faults,
         Limits limits,
         List<String> accept,
-        MatrixFile file) {
-    static final Matrix ALL = of(null, null, null, null, null);
+        MatrixFile file,
+        Plugins plugins) {
+    /** Returns the matrix that selects everything. */
+    static Matrix all(Plugins plugins) {
+        return of(plugins, null, null, null, null, null);
+    }
 
     @JsonCreator
     static Matrix of(
+            @JacksonInject Plugins plugins,
             @JsonProperty("targets") @JsonAlias(Aliases.CAMPAIGN_TARGETS_KEY) @Nullable List<Entry> targets,
             @JsonProperty("workloads") @Nullable List<String> workloads,
             @JsonProperty("faults") @Nullable List<String> faults,
@@ -69,9 +76,10 @@ record Matrix(
                 copy("faults", faults).stream().map(Aliases::faults).toList(),
                 Objects.requireNonNullElse(limits, Limits.of(null, null, null)),
                 accept == null ? List.of() : List.copyOf(accept),
-                MatrixFile.NONE);
-        check("workloads", matrix.workloads, Systems::workload);
-        check("faults", matrix.faults, Matrix::requireKnown);
+                MatrixFile.NONE,
+                plugins);
+        check("workloads", matrix.workloads, plugins::workload);
+        check("faults", matrix.faults, fault -> requireKnown(plugins.faults(), fault));
         check("accept", matrix.accept, KnownBugs::requireKnown);
         return matrix;
     }
@@ -101,6 +109,7 @@ record Matrix(
 
         @JsonCreator
         static Entry of(
+                @JacksonInject Plugins plugins,
                 @JsonProperty("system") @Nullable String system,
                 @JsonProperty("environment") @Nullable String environment,
                 @JsonProperty("hosts") @Nullable List<String> hosts,
@@ -115,7 +124,7 @@ record Matrix(
                 throw new InvalidValueException(
                         "/environment", "environment: ssh and hosts: [a, b, c] must be set together");
             }
-            String name = system == null ? missingSystem() : requireKnown(Aliases.resolve(Aliases.Kind.SYSTEM, system));
+            String name = system == null ? missingSystem(plugins) : requireKnown(plugins, system);
             return new Entry(
                     name,
                     Objects.requireNonNullElse(environment, "local"),
@@ -133,17 +142,17 @@ record Matrix(
             return version.isPresent() || !hosts.isEmpty() || !set.isEmpty();
         }
 
-        private static String requireKnown(String system) {
-            if (!Systems.names().contains(system)) {
-                throw new InvalidValueException(
-                        "/system", "system (" + system + ") is unknown" + Spelling.hint(system, Systems.names()));
-            }
-            return system;
+        private static String requireKnown(Plugins plugins, String system) {
+            return plugins.findSystem(system)
+                    .orElseThrow(() -> new InvalidValueException(
+                            "/system",
+                            "system (" + system + ") is unknown" + Spelling.hint(system, plugins.systemNames())))
+                    .name();
         }
 
-        private static String missingSystem() {
+        private static String missingSystem(Plugins plugins) {
             throw new IllegalArgumentException(
-                    "a target has no system; set system: to one of " + String.join(", ", Systems.names()));
+                    "a target has no system; set system: to one of " + String.join(", ", plugins.systemNames()));
         }
     }
 
@@ -238,11 +247,11 @@ record Matrix(
         }
     }
 
-    private static Object requireKnown(String fault) {
+    private static Object requireKnown(FaultCatalog catalog, String fault) {
         FaultLabel label = FaultLabel.parse(fault);
         return label.variant().isEmpty()
-                ? FaultCatalog.standard().family(label.fault())
-                : FaultCatalog.standard().variant(label.fault(), label.variant());
+                ? catalog.family(label.fault())
+                : catalog.variant(label.fault(), label.variant());
     }
 
     /**
@@ -257,7 +266,7 @@ record Matrix(
     }
 
     Matrix in(MatrixFile from) {
-        return new Matrix(targets, workloads, faults, limits, accept, from);
+        return new Matrix(targets, workloads, faults, limits, accept, from, plugins);
     }
 
     /**

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.harness.campaign.Matrix.InvalidValueException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.results.campaign.CampaignDirectory;
 import java.io.IOException;
@@ -42,7 +44,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
      *
      * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the line
      */
-    static Matrix read(Path file) {
+    static Matrix read(Plugins plugins, Path file) {
         String text;
         try {
             text = Files.readString(file);
@@ -53,8 +55,10 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         MatrixFile read = new MatrixFile(file, text, Map.of());
         try {
             read = lines(file, text);
-            Matrix matrix = YAML.readValue(text, Matrix.class);
-            return matrix == null ? Matrix.ALL : matrix.in(read);
+            Matrix matrix = YAML.readerFor(Matrix.class)
+                    .with(new InjectableValues.Std().addValue(Plugins.class, plugins))
+                    .readValue(text);
+            return matrix == null ? Matrix.all(plugins) : matrix.in(read);
         } catch (UnrecognizedPropertyException e) {
             throw read.invalid(
                     pointer(e),
@@ -98,13 +102,14 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
 
     /** Returns whether the directory holds a campaign of this matrix, or no runs. */
     private static boolean isUsableFor(CampaignDirectory directory, Matrix matrix) {
-        return of(directory).definesSameCampaign(matrix) || directory.runs().isEmpty();
+        return of(matrix.plugins(), directory).definesSameCampaign(matrix)
+                || directory.runs().isEmpty();
     }
 
     /** Returns the matrix of the campaign in this directory. */
-    static Matrix of(CampaignDirectory directory) {
+    static Matrix of(Plugins plugins, CampaignDirectory directory) {
         Path copy = directory.path().resolve(COPY);
-        return Files.exists(copy) ? read(copy) : Matrix.ALL;
+        return Files.exists(copy) ? read(plugins, copy) : Matrix.all(plugins);
     }
 
     /** Copies the file into the campaign's directory. */

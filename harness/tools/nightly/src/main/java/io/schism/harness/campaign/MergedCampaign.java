@@ -1,6 +1,7 @@
 package io.schism.harness.campaign;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
@@ -37,7 +38,7 @@ public final class MergedCampaign {
      * @param campaign the destination; replaced only if the shards contain all of its runs, so a merge can be repeated
      * @throws IllegalArgumentException if the shards do not belong to one campaign
      */
-    public static CampaignReport of(List<Path> shardDirectories, CampaignDirectory campaign) {
+    public static CampaignReport of(Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign) {
         Map<String, CampaignTarget> targets = new LinkedHashMap<>();
         Set<String> seen = new HashSet<>();
         List<CampaignRun> runs = new ArrayList<>();
@@ -53,7 +54,7 @@ public final class MergedCampaign {
                 runs.add(relocate(run, name(i)));
             }
         }
-        Matrix matrix = matrix(shardDirectories);
+        Matrix matrix = matrix(plugins, shardDirectories);
         Optional<String> missing = missing(shardDirectories);
         clear(campaign, shardDirectories, seen);
         for (int i = 0; i < shardDirectories.size(); i++) {
@@ -68,7 +69,7 @@ public final class MergedCampaign {
         CampaignReport report = new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new RunChooser(all, 0).coverage(runs),
+                new RunChooser(plugins, all, 0).coverage(runs),
                 missing.or(() -> Optional.of(matrix.untested(all, runs)).filter(text -> !text.isEmpty())),
                 matrix.accept());
         campaign.write(report);
@@ -76,10 +77,10 @@ public final class MergedCampaign {
     }
 
     /** Returns the matrix that all shards share. */
-    private static Matrix matrix(List<Path> shardDirectories) {
-        Matrix first = MatrixFile.of(CampaignDirectory.at(shardDirectories.get(0)));
+    private static Matrix matrix(Plugins plugins, List<Path> shardDirectories) {
+        Matrix first = MatrixFile.of(plugins, CampaignDirectory.at(shardDirectories.get(0)));
         for (Path part : shardDirectories) {
-            if (!MatrixFile.of(CampaignDirectory.at(part)).definesSameCampaign(first)) {
+            if (!MatrixFile.of(plugins, CampaignDirectory.at(part)).definesSameCampaign(first)) {
                 throw new IllegalArgumentException(part + " used a different --matrix than " + shardDirectories.get(0)
                         + "; merge only shards of one campaign");
             }

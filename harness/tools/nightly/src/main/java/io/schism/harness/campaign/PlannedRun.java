@@ -1,6 +1,6 @@
 package io.schism.harness.campaign;
 
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.results.campaign.CampaignRun;
 import java.util.ArrayList;
@@ -40,13 +40,13 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         arguments = List.copyOf(arguments);
     }
 
-    static PlannedRun of(CampaignTarget target, String workload, List<String> faults, long seed) {
+    static PlannedRun of(Plugins plugins, CampaignTarget target, String workload, List<String> faults, long seed) {
         List<String> arguments = new ArrayList<>(List.of("test"));
         arguments.addAll(target.options());
         arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
         arguments.addAll(faults.contains(ScenarioScheduler.ID) ? TARGETED_FAULT_OPTIONS : RANDOM_FAULT_OPTIONS);
         if (seed % SELF_CHECK_PERIOD == 0) {
-            arguments.addAll(target.selfChecks());
+            arguments.addAll(target.selfChecks(plugins));
         }
         arguments.addAll(List.of("--seed", Long.toString(seed)));
         return new PlannedRun(target.name(), workload, faults, arguments);
@@ -56,8 +56,8 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
      * Returns this run with a request rate adapted to the latencies of earlier runs on the same target. Runs with an
      * explicit rate, an unthrottled workload or no faults are unchanged.
      */
-    PlannedRun withAdaptedRate(List<CampaignRun> runs) {
-        double rate = Systems.workload(workload).defaultRate();
+    PlannedRun withAdaptedRate(Plugins plugins, List<CampaignRun> runs) {
+        double rate = plugins.workload(workload).defaultRate();
         if (rate == 0 || arguments.contains(RATE) || faults.isEmpty()) {
             return this;
         }

@@ -1,6 +1,7 @@
 package io.schism.harness.campaign;
 
 import io.schism.checkers.Formats;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.run.FaultScenario;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -49,6 +50,7 @@ final class RunChooser {
     /** The age, in runs, assigned to a pair that was never covered. */
     private static final long NEVER = 1_000_000;
 
+    private final Plugins plugins;
     private final List<CampaignTarget> targets;
     private final long seed;
     /** The number of the last run that covered each pair, counted from 1 across all campaigns. */
@@ -60,7 +62,8 @@ final class RunChooser {
     private final Map<String, Long> campaignRuns = new HashMap<>();
     private long totalRuns;
 
-    RunChooser(List<CampaignTarget> targets, long seed) {
+    RunChooser(Plugins plugins, List<CampaignTarget> targets, long seed) {
+        this.plugins = plugins;
         this.targets = List.copyOf(targets);
         this.seed = seed;
     }
@@ -129,7 +132,7 @@ final class RunChooser {
     private PlannedRun plan(CampaignTarget target, String workload, List<String> faults, Random random) {
         remember(target.name(), workload, faults);
         campaignRuns.merge(target.name(), 1L, Long::sum);
-        return PlannedRun.of(target, workload, faults, random.nextInt(1_000_000));
+        return PlannedRun.of(plugins, target, workload, faults, random.nextInt(1_000_000));
     }
 
     private double weightedRuns(CampaignTarget target) {

@@ -1,6 +1,7 @@
 package io.schism.harness.campaign;
 
-import io.schism.harness.system.catalog.Systems;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.OwnEnvironment;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.RunInfo;
 import io.schism.results.store.Json;
@@ -79,9 +80,9 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
     }
 
     /** Returns whether the node count can be changed, which is not the case for a system that starts its own nodes. */
-    boolean resizable() {
-        return Systems.all().stream()
-                .noneMatch(type -> type.name().equals(options.get("system")) && type.startsOwnNodes());
+    boolean resizable(Plugins plugins) {
+        return plugins.systems().stream()
+                .noneMatch(type -> type.name().equals(options.get("system")) && type instanceof OwnEnvironment);
     }
 
     int number(String option) {

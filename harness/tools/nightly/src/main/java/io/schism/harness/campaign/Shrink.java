@@ -7,6 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.campaign.RunProcess.Outcome;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.PlanFile;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.PlannedFault;
@@ -58,6 +59,7 @@ public final class Shrink {
     private static final Duration MIN_FAULT_DURATION = Duration.ofSeconds(1);
     private static final Duration TIME_AFTER_LAST_FAULT = Duration.ofSeconds(3);
 
+    private final Plugins plugins;
     private final Path directory;
     private final Duration budget;
     private final Consumer<String> progress;
@@ -90,7 +92,8 @@ public final class Shrink {
      * @param progress receives a progress line for each step
      * @throws IllegalArgumentException if the run is not invalid
      */
-    public Shrink(List<String> schism, RunDirectory run, Duration budget, Consumer<String> progress) {
+    public Shrink(Plugins plugins, List<String> schism, RunDirectory run, Duration budget, Consumer<String> progress) {
+        this.plugins = plugins;
         Optional<CheckResult> verdict = run.readVerdict();
         if (verdict.map(CheckResult::verdict).orElse(Verdict.UNKNOWN) != Verdict.INVALID) {
             throw new IllegalArgumentException(
@@ -235,7 +238,7 @@ public final class Shrink {
         try {
             int nodes = original.number(Setup.NODES);
             int clients = original.number(Setup.CONCURRENCY);
-            if (nodes > MIN_NODES && original.resizable()) {
+            if (nodes > MIN_NODES && original.resizable(plugins)) {
                 // Keep the clients per node constant, because workloads need the client count to be a multiple of the
                 // node count.
                 adoptIfFailing(
@@ -334,7 +337,7 @@ public final class Shrink {
         return "The control passed in " + Formats.count(check.count(control).runs(), "run")
                 + ". Add this entry to the known bugs, with "
                 + directory.resolve(name + ".jsonl") + " as a built-in plan:\n\n"
-                + new KnownBugSnippet(name, smallest, control, check.count(smallest)).toJava();
+                + new KnownBugSnippet(name, smallest, control, check.count(smallest)).toJava(plugins);
     }
 
     /** Stops the current run and the search. */
@@ -390,7 +393,7 @@ public final class Shrink {
 
     /** Returns the steps to reproduce the failure, with the contribution of each fault. */
     private String steps() {
-        FaultCatalog catalog = FaultCatalog.standard();
+        FaultCatalog catalog = plugins.faults();
         List<String> steps = new ArrayList<>();
         steps.add("Start " + Formats.count(smallest.number(Setup.NODES), "node") + " of "
                 + smallest.options().get("system")

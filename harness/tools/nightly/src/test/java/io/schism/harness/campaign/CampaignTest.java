@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import io.schism.results.campaign.CampaignRun;
@@ -146,7 +147,7 @@ class CampaignTest {
     void reportsUntestedMatrixEntries() throws IOException {
         Files.writeString(
                 matrix, "targets: [{system: ratis}, {system: ratis, set: {read: logged}}]\nworkloads: [lease, set]\n");
-        Matrix parsedMatrix = MatrixFile.read(matrix);
+        Matrix parsedMatrix = MatrixFile.read(Plugins.installed(), matrix);
         List<CampaignTarget> targets = CampaignTarget.of(parsedMatrix, lines::add);
 
         assertThat(parsedMatrix.untested(targets, List.of()))
@@ -156,7 +157,7 @@ class CampaignTest {
 
     @Test
     void previewShowsPlanWithoutRunning() throws IOException {
-        assertThat(Campaign.preview(directory(), BUDGET, Optional.of(matrix), lines::add))
+        assertThat(Campaign.preview(Plugins.installed(), directory(), BUDGET, Optional.of(matrix), lines::add))
                 .contains("ratis 3.3.0, local: --system ratis --env local")
                 .anyMatch(line -> line.startsWith("  faults     kill (all"));
         assertThat(directory().path()).doesNotExist();
@@ -176,14 +177,14 @@ class CampaignTest {
                 faults: [kill]
                 """.formatted(program, program));
 
-        assertThat(Campaign.preview(directory(), BUDGET, Optional.of(matrix), lines::add))
+        assertThat(Campaign.preview(Plugins.installed(), directory(), BUDGET, Optional.of(matrix), lines::add))
                 .anyMatch(line -> line.startsWith("etcd " + program + ", local: "))
                 .anyMatch(line -> line.startsWith("ratis, ssh: "));
         assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
         assertThat(marker).doesNotExist();
 
         Files.writeString(matrix, "targets: [{system: etcd, version: " + program + "}]\n");
-        var unused = CampaignTarget.of(MatrixFile.read(matrix), line -> {});
+        var unused = CampaignTarget.of(MatrixFile.read(Plugins.installed(), matrix), line -> {});
         assertThat(marker).as("a real campaign probes the program").exists();
     }
 
@@ -389,6 +390,7 @@ class CampaignTest {
     private CampaignReport fullCampaign(String program, Duration budget) throws IOException {
         Path file = Files.writeString(runs.resolve("schism"), program);
         return new Campaign(
+                        Plugins.installed(),
                         List.of("sh", file.toString()),
                         directory(),
                         budget,
@@ -417,6 +419,7 @@ class CampaignTest {
         AtomicReference<Campaign> campaign = new AtomicReference<>();
         AtomicInteger completedRuns = new AtomicInteger();
         campaign.set(new Campaign(
+                Plugins.installed(),
                 List.of("sh", file.toString()),
                 directory(),
                 Duration.ofHours(1),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.harness.campaign.Matrix.Entry;
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.campaign.CampaignRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,6 @@ class MatrixTest {
     }
 
     private Matrix read(String text) throws IOException {
-        return MatrixFile.read(Files.writeString(directory.resolve("nightly.yaml"), text));
+        return MatrixFile.read(Plugins.installed(), Files.writeString(directory.resolve("nightly.yaml"), text));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import io.schism.results.campaign.CampaignRun;
@@ -34,7 +35,7 @@ class MergedCampaignTest {
         Files.createDirectories(two.resolve("runs/set/b"));
         Files.writeString(two.resolve("runs/set/b/report.html"), "of b");
 
-        CampaignReport report = MergedCampaign.of(List.of(one, two), merged());
+        CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(merged().runs()).hasSize(4);
@@ -49,7 +50,9 @@ class MergedCampaignTest {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.VALID, run(2, "", Verdict.VALID));
 
-        assertThat(MergedCampaign.of(List.of(one, two), merged()).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(MergedCampaign.of(Plugins.installed(), List.of(one, two), merged())
+                        .verdict())
+                .isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
@@ -59,7 +62,7 @@ class MergedCampaignTest {
         new CampaignShard(1, 3, 0, "").write(CampaignDirectory.at(one));
         new CampaignShard(3, 3, 0, "").write(CampaignDirectory.at(three));
 
-        CampaignReport report = MergedCampaign.of(List.of(one, three), merged());
+        CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, three), merged());
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("shard 2 is missing");
@@ -72,7 +75,7 @@ class MergedCampaignTest {
         new CampaignShard(1, 2, 0, "").write(CampaignDirectory.at(one));
         new CampaignShard(2, 2, 0, "the campaign was stopped").write(CampaignDirectory.at(two));
 
-        CampaignReport report = MergedCampaign.of(List.of(one, two), merged());
+        CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("shard 2: the campaign was stopped");
@@ -84,7 +87,7 @@ class MergedCampaignTest {
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
         CampaignDirectory.at(two).write("nightly.yaml", "workloads: [register]\n");
 
-        assertThatThrownBy(() -> MergedCampaign.of(List.of(one, two), merged()))
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, two), merged()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("used a different --matrix");
     }
@@ -93,7 +96,7 @@ class MergedCampaignTest {
     void dropsPathsOutsideCampaignDirectory() {
         Path one = shard("one", Verdict.INVALID, run(1, "runs/../../../etc", Verdict.VALID));
 
-        MergedCampaign.of(List.of(one), merged());
+        MergedCampaign.of(Plugins.installed(), List.of(one), merged());
 
         assertThat(merged().runs()).allMatch(run -> run.directory().isEmpty());
     }
@@ -102,7 +105,7 @@ class MergedCampaignTest {
     void rejectsDuplicateShard() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
 
-        assertThatThrownBy(() -> MergedCampaign.of(List.of(one, one), merged()))
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, one), merged()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("specify each shard only once");
     }
@@ -111,13 +114,15 @@ class MergedCampaignTest {
     void mergesAgainButNeverOverwritesAnotherCampaign() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
-        MergedCampaign.of(List.of(one), merged());
+        MergedCampaign.of(Plugins.installed(), List.of(one), merged());
 
-        assertThat(MergedCampaign.of(List.of(one, two), merged()).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(MergedCampaign.of(Plugins.installed(), List.of(one, two), merged())
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
         assertThat(merged().runs()).hasSize(4);
-        assertThatThrownBy(() -> MergedCampaign.of(List.of(one), merged()))
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), merged()))
                 .hasMessageContaining("already holds a campaign");
-        assertThatThrownBy(() -> MergedCampaign.of(List.of(one), CampaignDirectory.at(one)))
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), CampaignDirectory.at(one)))
                 .hasMessageContaining("already holds a campaign");
         assertThat(CampaignDirectory.at(one).runs()).hasSize(2);
     }

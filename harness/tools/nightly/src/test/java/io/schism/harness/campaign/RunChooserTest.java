@@ -2,6 +2,7 @@ package io.schism.harness.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.run.FaultScenario;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,6 +54,7 @@ class RunChooserTest {
     void startsEachTargetWithMostEffectiveFaults() {
         List<String> faults = List.of("pause@leader", "pause@one", "kill@one", "kill@all");
         RunChooser chooser = new RunChooser(
+                Plugins.installed(),
                 List.of(
                         new CampaignTarget("a", List.of(), WORKLOADS, faults, 1),
                         new CampaignTarget("b", List.of(), List.of("bank"), faults, 1)),
@@ -68,6 +70,7 @@ class RunChooserTest {
     @Test
     void startsWithFallbackWorkloadsWhenStoreIsUnsupported() {
         RunChooser chooser = new RunChooser(
+                Plugins.installed(),
                 List.of(new CampaignTarget(
                         "a",
                         List.of(),
@@ -88,7 +91,7 @@ class RunChooserTest {
 
     @Test
     void distributesRunsByTargetWeight() {
-        RunChooser chooser = new RunChooser(List.of(target("a", 1), target("b", 3)), 7);
+        RunChooser chooser = new RunChooser(Plugins.installed(), List.of(target("a", 1), target("b", 3)), 7);
         Map<String, Integer> runs = new HashMap<>();
         for (int i = 0; i < 40; i++) {
             runs.merge(chooser.next().target(), 1, Integer::sum);
@@ -99,7 +102,7 @@ class RunChooserTest {
 
     @Test
     void givesNewTargetNoExtraRuns() {
-        RunChooser chooser = new RunChooser(List.of(target("old", 1), target("new", 1)), 7);
+        RunChooser chooser = new RunChooser(Plugins.installed(), List.of(target("old", 1), target("new", 1)), 7);
         for (int i = 0; i < 3_000; i++) {
             chooser.remember("old", "register", List.of("family1:variant1"));
         }
@@ -109,7 +112,7 @@ class RunChooserTest {
     }
 
     private static RunChooser chooser() {
-        return new RunChooser(List.of(target("a", 1)), 7);
+        return new RunChooser(Plugins.installed(), List.of(target("a", 1)), 7);
     }
 
     private static CampaignTarget target(String name, int weight) {
@@ -122,16 +125,20 @@ class RunChooserTest {
         CampaignTarget unchecked =
                 new CampaignTarget("b", List.of("--system", "etcd", "--set", "verify=off"), WORKLOADS, FAULTS, 1);
 
-        assertThat(PlannedRun.of(etcd, "store", FAULTS, 3).arguments())
+        assertThat(PlannedRun.of(Plugins.installed(), etcd, "store", FAULTS, 3).arguments())
                 .contains("verify=on", "catch-up-entries=1000000");
-        assertThat(PlannedRun.of(etcd, "store", FAULTS, 4).arguments()).doesNotContain("verify=on");
-        assertThat(PlannedRun.of(unchecked, "store", FAULTS, 3).arguments()).doesNotContain("verify=on");
+        assertThat(PlannedRun.of(Plugins.installed(), etcd, "store", FAULTS, 4).arguments())
+                .doesNotContain("verify=on");
+        assertThat(PlannedRun.of(Plugins.installed(), unchecked, "store", FAULTS, 3)
+                        .arguments())
+                .doesNotContain("verify=on");
     }
 
     @Test
     void usesTargetedFaultsInEveryFourthRunWhenAllowed() {
         List<String> all = List.copyOf(FaultScenario.faults());
         RunChooser chooser = new RunChooser(
+                Plugins.installed(),
                 List.of(
                         new CampaignTarget("all", List.of(), WORKLOADS, all, 1),
                         new CampaignTarget("fewer", List.of(), WORKLOADS, all.subList(1, all.size()), 1)),

@@ -2,6 +2,7 @@ package io.schism.harness.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.harness.plugin.Plugins;
 import io.schism.results.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,6 +75,7 @@ class ShrinkTest {
     @Test
     void reducesToRequiredFaultAndFormatsKnownBug() throws IOException {
         Shrink shrink = new Shrink(
+                Plugins.installed(),
                 List.of("sh", directory.resolve("schism").toString()),
                 RunStore.open(run),
                 Duration.ofMinutes(10),
@@ -115,6 +117,7 @@ class ShrinkTest {
         addViolationDuringPartition();
         List<Shrink> search = new ArrayList<>();
         search.add(new Shrink(
+                Plugins.installed(),
                 List.of("sh", directory.resolve("schism").toString()),
                 RunStore.open(run),
                 Duration.ofMinutes(10),
@@ -159,13 +162,21 @@ class ShrinkTest {
 
     private Shrink shrink(Duration budget) {
         return new Shrink(
-                List.of("sh", directory.resolve("schism").toString()), RunStore.open(run), budget, lines::add);
+                Plugins.installed(),
+                List.of("sh", directory.resolve("schism").toString()),
+                RunStore.open(run),
+                budget,
+                lines::add);
     }
 
     @Test
     void findsNothingWithoutBudget() {
         Shrink shrink = new Shrink(
-                List.of("sh", directory.resolve("schism").toString()), RunStore.open(run), Duration.ZERO, lines::add);
+                Plugins.installed(),
+                List.of("sh", directory.resolve("schism").toString()),
+                RunStore.open(run),
+                Duration.ZERO,
+                lines::add);
 
         assertThat(shrink.run()).isEmpty();
         assertThat(lines).contains("time budget exhausted; run the same command to resume");

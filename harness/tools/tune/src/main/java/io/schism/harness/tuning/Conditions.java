@@ -5,14 +5,14 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.ssh.SshEnvironment;
+import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.Environments;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
 import io.schism.harness.simulation.Network;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.LinkImpairment;
@@ -39,6 +39,7 @@ import java.util.TreeMap;
  * @param settings additional system settings, from {@code --set}
  * @param program the value of {@code --binary}; empty to use the etcd on the PATH
  * @param machines the remote hosts, if any; latency is then measured instead of imposed
+ * @param plugins the registry that provides the system
  */
 public record Conditions(
         String system,
@@ -49,7 +50,8 @@ public record Conditions(
         Duration diskDelay,
         Map<String, String> settings,
         Optional<String> program,
-        Optional<Machines> machines) {
+        Optional<Machines> machines,
+        Plugins plugins) {
 
     /**
      * Remote hosts that are reached over SSH.
@@ -67,7 +69,8 @@ public record Conditions(
     private static final Duration LOOPBACK = Duration.ofNanos(150_000);
 
     public Conditions {
-        if (!system.equals("etcd") && !system.equals("ratis") && !isPlugin(system)) {
+        if (isPlugin(system)
+                && plugins.userSystems().stream().noneMatch(type -> type.name().equals(system))) {
             throw new IllegalArgumentException(
                     "--system (" + system + ") must be etcd, ratis or a system from --plugin");
         }
@@ -90,7 +93,17 @@ public record Conditions(
 
     /** Creates conditions with the system's default settings. */
     public Conditions(String system, int nodes, Duration roundTrip, Duration jitter, double loss, Duration diskDelay) {
-        this(system, nodes, roundTrip, jitter, loss, diskDelay, Map.of(), Optional.empty(), Optional.empty());
+        this(
+                system,
+                nodes,
+                roundTrip,
+                jitter,
+                loss,
+                diskDelay,
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Plugins.installed());
     }
 
     /**
@@ -111,7 +124,8 @@ public record Conditions(
                     Duration.ZERO,
                     settings,
                     program,
-                    Optional.of(new Machines(hosts.subList(0, nodes), speed.sync())));
+                    Optional.of(new Machines(hosts.subList(0, nodes), speed.sync())),
+                    plugins);
         } finally {
             DirectoryTree.remove(directory);
         }
@@ -123,14 +137,14 @@ public record Conditions(
     }
 
     private static boolean isPlugin(String system) {
-        return Systems.added().stream().anyMatch(type -> type.name().equals(system));
+        return !system.equals("etcd") && !system.equals("ratis");
     }
 
     /** Returns a copy with one more setting. */
     public Conditions with(String name, String value) {
         Map<String, String> merged = new HashMap<>(settings);
         merged.put(name, value);
-        return new Conditions(system, nodes, roundTrip, jitter, loss, diskDelay, merged, program, machines);
+        return new Conditions(system, nodes, roundTrip, jitter, loss, diskDelay, merged, program, machines, plugins);
     }
 
     /** Describes where the nodes run: {@code this machine}, or a comma-separated list of SSH hosts. */
@@ -149,7 +163,8 @@ public record Conditions(
      */
     public String describeRequest() {
         return machines.isEmpty()
-                ? toString()
+                ? "Conditions[system=%s, nodes=%s, roundTrip=%s, jitter=%s, loss=%s, diskDelay=%s, settings=%s, program=%s, machines=%s]"
+                        .formatted(system, nodes, roundTrip, jitter, loss, diskDelay, settings, program, machines)
                 : List.of(system, location(), settings, program).toString();
     }
 
@@ -179,7 +194,7 @@ public record Conditions(
      *
      * @throws IllegalArgumentException if the system rejects a setting
      */
-    public TestedSystem create(Map<String, String> timeouts) {
+    public Database create(Map<String, String> timeouts) {
         Map<String, String> all = new HashMap<>(timeouts);
         if (system.equals("ratis")) {
             // Read through the Raft log. Linearizable reads in Ratis 3.3.0 can be stale with any timeouts, so every
@@ -189,11 +204,11 @@ public record Conditions(
             all.put("step-down-wait", timeouts.getOrDefault("election-timeout", "0s"));
         }
         all.putAll(settings);
-        return Systems.named(system).create(SystemOptions.local(all, program));
+        return plugins.system(system).create(SystemOptions.local(all, program));
     }
 
     /** Creates the system with these timeouts and pre-vote; a plugin system keeps its own timeouts. */
-    TestedSystem create(Timeouts timeouts) {
+    Database create(Timeouts timeouts) {
         if (isPlugin()) {
             return create(Map.of());
         }
@@ -217,12 +232,13 @@ public record Conditions(
                 !diskDelay.isZero() && Disks.CAN_BE_SLOWED ? diskDelay : Duration.ZERO,
                 settings,
                 program,
-                machines);
+                machines,
+                plugins);
     }
 
     /** Returns a copy with another disk delay. */
     Conditions withDiskDelay(Duration delay) {
-        return new Conditions(system, nodes, roundTrip, jitter, loss, delay, settings, program, machines);
+        return new Conditions(system, nodes, roundTrip, jitter, loss, delay, settings, program, machines, plugins);
     }
 
     /** Returns the default leader fault: pause for Ratis, whose JVM restarts slowly, otherwise kill. */

@@ -9,12 +9,16 @@ import io.schism.harness.run.Environments;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Lifecycle;
 import io.schism.harness.system.NodePoll;
+import io.schism.harness.system.NodeRequirements;
 import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.DaemonThread;
+import io.schism.harness.system.SystemWorkloads;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.DiskControl;
@@ -54,7 +58,7 @@ final class RealCluster implements AutoCloseable {
     /** The poll interval for plugin systems, which may open a connection per poll. */
     private static final long PLUGIN_POLL_INTERVAL_MS = 100;
 
-    private final TestedSystem system;
+    private final Database system;
     private final Environment environment;
     private final Map<Node, Session> sessions = new LinkedHashMap<>();
     private final SplittableRandom random;
@@ -97,12 +101,12 @@ final class RealCluster implements AutoCloseable {
         environment = environment(localConditions, system, directory);
         try {
             environment.prepare(Set.of(Control.LINKS));
-            system.prepare(directory);
+            Lifecycle.of(system).prepare(environment, directory);
             environment.start(system);
             Readiness.await(environment, system, STARTUP_TIMEOUT);
-            if (!system.knowsLeader()) {
+            if (!Leadership.of(system).knowsLeader()) {
                 throw new EnvironmentException(
-                        "tune cannot identify the leader; implement roles() or leader() for " + system.name());
+                        "tune cannot identify the leader; implement roles() or LeaderQuery for " + system.name());
             }
             LinkImpairment delay = conditions.delay();
             if (!roundTrip.isZero() && conditions.machines().isEmpty()) {
@@ -144,20 +148,21 @@ final class RealCluster implements AutoCloseable {
     }
 
     private Function<Node, Client> clients(Conditions conditions, Duration callDeadline) {
-        Workload registers = Systems.named(conditions.system()).workload("register");
+        Workload registers = SystemWorkloads.named(conditions.plugins().system(conditions.system()), "register");
         SessionFactory stores = plugin
-                ? system.sessionFactory(environment, callDeadline)
+                ? PinnedSessionFactory.of(system, environment, registers.name(), callDeadline)
                 : new PinnedSessionFactory<>(
-                        nodes(), node -> system.session(environment.clientAddress(node), callDeadline));
+                        nodes(), node -> system.connect(ClientContext.of(environment, node, callDeadline)));
         return node -> registers.open(stores, nodes().indexOf(node));
     }
 
-    private static Environment environment(Conditions localConditions, TestedSystem system, Path directory) {
+    private static Environment environment(Conditions localConditions, Database system, Path directory) {
         if (localConditions.machines().isPresent()) {
             return Environments.ssh(
                     localConditions.machines().get().hosts(), localConditions.nodes(), system, directory, line -> {});
         }
-        LocalLayout layout = LocalLayout.of(localConditions.nodes(), directory).withPeerPorts(system.peerPorts());
+        LocalLayout layout = LocalLayout.of(localConditions.nodes(), directory)
+                .withPeerPorts(NodeRequirements.of(system).tcpPeerPorts());
         return localConditions.diskDelay().isZero()
                 ? LocalEnvironment.create(layout)
                 : LocalEnvironment.create(
@@ -166,7 +171,7 @@ final class RealCluster implements AutoCloseable {
 
     /** Opens a client session to the node. */
     Session connect(Node node) {
-        return system.session(environment.clientAddress(node), deadline);
+        return system.connect(ClientContext.of(environment, node, deadline));
     }
 
     List<Node> nodes() {
@@ -281,11 +286,11 @@ final class RealCluster implements AutoCloseable {
 
     /** Returns a plugin system's leader if all nodes are healthy. The term is the highest in any node's log output. */
     private Optional<Leader> pluginLeader() {
-        if (!nodes().stream().allMatch(node -> system.healthy(environment, node, deadline))) {
+        if (!nodes().stream().allMatch(node -> system.ready(ClientContext.of(environment, node, deadline)))) {
             return Optional.empty();
         }
 
-        return system.leader(environment, deadline).map(node -> new Leader(node, roles.highestTerm()));
+        return Leadership.of(system).leader(environment, deadline).map(node -> new Leader(node, roles.highestTerm()));
     }
 
     private Optional<NodeStatus> status(Node node) {

@@ -6,6 +6,7 @@ import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.docker.sidecar.Sidecar;
+import io.schism.harness.system.NodeRequirements;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -91,7 +92,10 @@ final class ContainerProvisioning implements Provisioning {
         specs.remove(node);
         sidecars.computeIfPresent(
                 node, (name, sidecar) -> sidecar.withContainer("")); // no container until the new one starts
-        sidecars.computeIfPresent(node, (name, sidecar) -> launchNode(sidecar, spec, current.startInterval()));
+        sidecars.computeIfPresent(
+                node,
+                (name, sidecar) ->
+                        launchNode(sidecar, spec, NodeRequirements.of(current).startInterval()));
         specs.put(node, spec);
         return true;
     }

@@ -13,6 +13,7 @@ import io.schism.harness.environment.docker.DockerEngine.EngineLimits;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.harness.environment.network.ContainerNetwork;
+import io.schism.harness.system.DataLayout;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.ClockControl;
@@ -188,7 +189,7 @@ public final class DockerEnvironment implements Environment {
 
     @Override
     public void start(Launcher launcher) {
-        disks.ifPresent(all -> all.files(launcher.dataFiles()));
+        disks.ifPresent(all -> all.files(DataLayout.of(launcher)));
         containers.launcher(launcher);
         forEachInParallel(node -> {
             containers.recreateIfNeeded(node);

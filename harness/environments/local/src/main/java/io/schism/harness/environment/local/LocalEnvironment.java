@@ -14,6 +14,8 @@ import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.local.proxy.LinkProxy;
 import io.schism.harness.environment.process.Shell;
+import io.schism.harness.system.DataLayout;
+import io.schism.harness.system.NodeRequirements;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.ClockControl;
@@ -191,10 +193,11 @@ public final class LocalEnvironment implements Environment {
     @Override
     public void start(Launcher launcher) {
         processes.launcher(launcher);
-        disks.ifPresent(all -> all.files(launcher.dataFiles()));
+        disks.ifPresent(all -> all.files(DataLayout.of(launcher)));
         try {
             for (Node node : layout.nodes()) {
-                if (!node.equals(layout.nodes().get(0)) && !Polling.sleep(launcher.startInterval())) {
+                if (!node.equals(layout.nodes().get(0))
+                        && !Polling.sleep(NodeRequirements.of(launcher).startInterval())) {
                     throw new EnvironmentException("interrupted while starting the nodes");
                 }
                 processes.start(node);

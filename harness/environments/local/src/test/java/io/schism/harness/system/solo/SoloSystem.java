@@ -1,26 +1,22 @@
 package io.schism.harness.system.solo;
 
-import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.Settings;
-import io.schism.harness.system.TestedSystem;
-import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** A single-node system that runs {@link SoloNode} in a JVM. */
-record SoloSystem(Settings settings) implements TestedSystem {
+record SoloSystem(Settings settings) implements Database {
     @Override
     public String name() {
         return "solo";
@@ -42,22 +38,15 @@ record SoloSystem(Settings settings) implements TestedSystem {
                 SoloNode.class.getName(),
                 site.listenHost(),
                 Integer.toString(site.clientPort())));
-        if (settings.get(SoloType.JOURNAL)) {
+        if (settings.get(SoloProvider.JOURNAL)) {
             command.add(Path.of(site.dataDirectory(), "journal").toString());
         }
         return new LaunchSpec(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
     }
 
     @Override
-    public Optional<Node> leader(Environment environment, Duration deadline) {
-        return environment.nodes().stream()
-                .filter(node -> healthy(environment, node, deadline))
-                .findFirst();
-    }
-
-    @Override
-    public boolean healthy(Environment environment, Node node, Duration deadline) {
-        try (Session session = session(environment.clientAddress(node), deadline)) {
+    public boolean ready(ClientContext context) {
+        try (Session session = connect(context)) {
             var unused = session.capability(KeyValue.class).orElseThrow().get("healthy");
             return true;
         } catch (StoreException silent) {
@@ -71,7 +60,7 @@ record SoloSystem(Settings settings) implements TestedSystem {
     }
 
     @Override
-    public Session session(InetSocketAddress address, Duration callDeadline) {
-        return new SoloSession(address, callDeadline);
+    public Session connect(ClientContext context) {
+        return new SoloSession(context.address(), context.timeout());
     }
 }

@@ -8,6 +8,7 @@ import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.network.SshNetwork;
+import io.schism.harness.system.NodeRequirements;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.RecurringTask;
@@ -213,7 +214,8 @@ public final class SshEnvironment implements Environment {
         try {
             machines.forEachInParallel(nodes, processes::prepare);
             for (Node node : nodes) {
-                if (!node.equals(nodes.get(0)) && !Polling.sleep(launcher.startInterval())) {
+                if (!node.equals(nodes.get(0))
+                        && !Polling.sleep(NodeRequirements.of(launcher).startInterval())) {
                     throw new EnvironmentException("interrupted while starting the nodes");
                 }
                 processes.start(node);

@@ -6,18 +6,33 @@ import io.schism.harness.disk.DataFiles;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
-import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.system.Administration;
+import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.CompositeSession;
+import io.schism.harness.system.DataLayout;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.ElectionTimeout;
+import io.schism.harness.system.FaultControls;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Lifecycle;
+import io.schism.harness.system.LogPatterns;
+import io.schism.harness.system.Membership;
 import io.schism.harness.system.NodePoll;
+import io.schism.harness.system.NodeRequirements;
 import io.schism.harness.system.OperatorClient;
+import io.schism.harness.system.Packaged;
+import io.schism.harness.system.Packaging;
 import io.schism.harness.system.Settings;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Snapshots;
+import io.schism.harness.system.StoreFeatures;
+import io.schism.harness.system.Upgrades;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.harness.system.etcd.EtcdSettings.Client;
 import io.schism.harness.system.etcd.EtcdSettings.Read;
 import io.schism.harness.system.etcd.EtcdSettings.Tls;
 import io.schism.harness.system.kubernetes.ApiServerProcesses;
 import io.schism.harness.system.kubernetes.ApiServers;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.MembershipControl;
@@ -65,7 +80,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
-final class EtcdSystem implements TestedSystem {
+final class EtcdSystem
+        implements Database,
+                Leadership,
+                ElectionTimeout,
+                LogPatterns,
+                Packaged,
+                DataLayout,
+                NodeRequirements,
+                Lifecycle,
+                StoreFeatures,
+                Membership,
+                Administration,
+                Snapshots,
+                Upgrades,
+                FaultControls {
     private static final Duration START_STAGGER = Duration.ofMillis(150);
 
     private final EtcdRelease release;
@@ -87,6 +116,9 @@ final class EtcdSystem implements TestedSystem {
     private volatile Path logs = Path.of("nodes");
 
     private @Nullable ApiServers apiServers;
+
+    /** The session factories of the released jetcd client, by call timeout. Each has its own class loader. */
+    private final Map<Duration, SessionFactory> jetcdClients = new ConcurrentHashMap<>();
 
     private final Map<Long, Node> members = new ConcurrentHashMap<>();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
@@ -143,12 +175,22 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public ImageSpec imageSpec(Optional<String> program) {
-        return EtcdType.recipe(program.orElse(release.program()));
+    public Packaging packaging() {
+        return packaging(release.program());
     }
 
     @Override
-    public void prepare(Path runDirectory) {
+    public Packaging packaging(String program) {
+        return EtcdProvider.packaging(program);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return settings.get(EtcdSettings.ELECTION_TIMEOUT);
+    }
+
+    @Override
+    public void prepare(Environment environment, Path runDirectory) {
         logs = runDirectory.resolve("nodes");
         certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
     }
@@ -236,7 +278,10 @@ final class EtcdSystem implements TestedSystem {
 
     /** Checks health like etcd's {@code /health} endpoint: with a linearizable read of a key that need not exist. */
     @Override
-    public boolean healthy(Environment environment, Node node, Duration deadline) {
+    public boolean ready(ClientContext context) {
+        Environment environment = context.environment();
+        Node node = context.node();
+        Duration deadline = context.timeout();
         return operator(environment)
                         .query(node, deadline, EtcdMembers::revision)
                         .isPresent()
@@ -261,8 +306,8 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public Optional<ApiServerControl> apiServerControl() {
-        return Optional.of(new ApiServerProcesses(apiServer.isPresent(), this::startedApiServers));
+    public void addControls(Environment environment, Controls.Builder controls) {
+        controls.add(ApiServerControl.class, new ApiServerProcesses(apiServer.isPresent(), this::startedApiServers));
     }
 
     /**
@@ -287,33 +332,30 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public Optional<AdminControl> admin(Environment environment) {
-        return Optional.of(new EtcdMaintenance(operator(environment)));
+    public AdminControl admin(Environment environment) {
+        return new EtcdMaintenance(operator(environment));
     }
 
     @Override
-    public Optional<UpgradeControl> upgrades(Environment environment) {
-        return Optional.of(
-                EtcdUpgrades.of(operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO)));
+    public UpgradeControl upgrades(Environment environment) {
+        return EtcdUpgrades.of(operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO));
     }
 
     @Override
-    public Optional<SnapshotControl> snapshots(Environment environment) {
-        return Optional.of(new EtcdSnapshots(
+    public SnapshotControl snapshots(Environment environment) {
+        return new EtcdSnapshots(
                 operator(environment),
                 roster,
                 EtcdFlags.initialCluster(settings, environment.nodeConfigs()),
-                site -> EtcdFlags.peerUrl(settings, site)));
+                site -> EtcdFlags.peerUrl(settings, site));
     }
 
     @Override
-    public Optional<MembershipControl> membership(Environment environment) {
-        return Optional.of(
-                new EtcdMembership(operator(environment), roster, site -> EtcdFlags.peerUrl(settings, site)));
+    public MembershipControl membership(Environment environment) {
+        return new EtcdMembership(operator(environment), roster, site -> EtcdFlags.peerUrl(settings, site));
     }
 
-    @Override
-    public Session session(InetSocketAddress address, Duration deadline) {
+    private Session pinnedSession(InetSocketAddress address, Duration deadline) {
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
@@ -334,7 +376,7 @@ final class EtcdSystem implements TestedSystem {
     }
 
     @Override
-    public Set<RevisionedStore.Feature> extras() {
+    public Set<RevisionedStore.Feature> storeFeatures() {
         if (apiServer.isPresent()) {
             return Set.of(
                     RevisionedStore.Feature
@@ -378,20 +420,26 @@ final class EtcdSystem implements TestedSystem {
         return abilities;
     }
 
+    /** Connects a workload through the client that the settings select. The harness always probes members directly. */
     @Override
-    public SessionFactory sessionFactory(Environment environment, Duration callDeadline) {
-        if (apiServer.isPresent()) {
-            return apiServers(apiServer.get(), environment).sessionFactory(callDeadline);
+    public Session connect(ClientContext context) {
+        Environment environment = context.environment();
+        if (context.workload().isPresent() && apiServer.isPresent()) {
+            return apiServers(apiServer.get(), environment)
+                    .sessionFactory(context.timeout())
+                    .open(environment.nodes().indexOf(context.node()));
         }
         Client client = settings.get(EtcdSettings.CLIENT);
-        return client == Client.PINNED
-                ? TestedSystem.super.sessionFactory(environment, callDeadline)
-                : ReleasedJetcd.stores(
-                        environment.nodes().stream()
-                                .map(environment::clientAddress)
-                                .toList(),
-                        callDeadline,
-                        client == Client.RETRYING);
+        if (context.workload().isEmpty() || client == Client.PINNED) {
+            return pinnedSession(context.address(), context.timeout());
+        }
+        List<InetSocketAddress> addresses =
+                environment.nodes().stream().map(environment::clientAddress).toList();
+        return jetcdClients
+                .computeIfAbsent(
+                        context.timeout(),
+                        timeout -> ReleasedJetcd.stores(addresses, timeout, client == Client.RETRYING))
+                .open(environment.nodes().indexOf(context.node()));
     }
 
     private OperatorClient<PinnedChannel> operator(Environment environment) {

@@ -1,5 +1,5 @@
 /**
- * Support for testing etcd. {@link io.schism.harness.system.etcd.EtcdType} is the entry point. Clients call members
+ * Support for testing etcd. {@link io.schism.harness.system.etcd.EtcdProvider} is the entry point. Clients call members
  * through jetcd's gRPC stubs, without retries.
  */
 @NullMarked

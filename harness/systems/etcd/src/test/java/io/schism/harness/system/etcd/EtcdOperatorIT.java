@@ -3,15 +3,15 @@ package io.schism.harness.system.etcd;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.AdminControl.Action;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class EtcdOperatorIT extends OperatorContract {
     @Override
-    protected TestedSystem system() {
+    protected Database system() {
         return TestEtcd.orSkip();
     }
 

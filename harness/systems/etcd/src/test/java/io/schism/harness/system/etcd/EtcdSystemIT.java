@@ -10,8 +10,9 @@ import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.harness.Await;
+import io.schism.harness.system.Administration;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemContract;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.workloads.client.KeyValue;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 class EtcdSystemIT extends SystemContract {
     @Override
-    protected TestedSystem system() {
+    protected Database system() {
         return TestEtcd.orSkip();
     }
 
@@ -114,7 +115,7 @@ class EtcdSystemIT extends SystemContract {
             KeyValue store = session.capability(KeyValue.class).orElseThrow();
             long first = store.put("w", "1");
             long second = store.put("w", "2");
-            AdminControl admin = system.admin(environment).orElseThrow();
+            AdminControl admin = ((Administration) system).admin(environment);
             assertThat(admin.perform(Action.COMPACT, environment.nodes().get(0)))
                     .isEqualTo("compacted up to revision " + second);
             Watches watches = session.capability(Watches.class).orElseThrow();

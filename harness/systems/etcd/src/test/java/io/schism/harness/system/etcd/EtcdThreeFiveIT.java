@@ -1,13 +1,13 @@
 package io.schism.harness.system.etcd;
 
+import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemContract;
-import io.schism.harness.system.TestedSystem;
 import java.util.Map;
 
 /** Runs the system contract against the newest cached etcd 3.5. */
 class EtcdThreeFiveIT extends SystemContract {
     @Override
-    protected TestedSystem system() {
+    protected Database system() {
         NeedsEtcd.version("3.5");
         return TestEtcd.with("3.5", Map.of());
     }

@@ -13,7 +13,11 @@ import io.schism.harness.Await;
 import io.schism.harness.SharedCluster;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Administration;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Membership;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.Link;
@@ -54,7 +58,7 @@ class EtcdTlsIT {
             () -> TestEtcd.orSkip(Map.of("tls", "mutual")),
             directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
 
-    private TestedSystem etcd;
+    private Database etcd;
     private LocalEnvironment cluster;
     private Path tlsDirectory;
 
@@ -67,7 +71,8 @@ class EtcdTlsIT {
 
     @Test
     void servesClientWithCertificate() {
-        try (Session session = etcd.sessionFactory(cluster, CALL_TIMEOUT).open(0)) {
+        try (Session session =
+                PinnedSessionFactory.of(etcd, cluster, "register", CALL_TIMEOUT).open(0)) {
             KeyValue keys = session.capability(KeyValue.class).orElseThrow();
 
             keys.put("key", "value");
@@ -80,9 +85,9 @@ class EtcdTlsIT {
 
     @Test
     void adminRequestsUseCertificate() {
-        assertThat(etcd.membership(cluster).orElseThrow().members()).isEqualTo(cluster.nodes());
-        assertThat(etcd.admin(cluster)
-                        .orElseThrow()
+        assertThat(((Membership) etcd).membership(cluster).members()).isEqualTo(cluster.nodes());
+        assertThat(((Administration) etcd)
+                        .admin(cluster)
                         .perform(Action.SNAPSHOT, cluster.nodes().get(0)))
                 .startsWith("streamed a snapshot");
     }
@@ -139,7 +144,7 @@ class EtcdTlsIT {
             Await.until(
                     "a new leader",
                     SharedCluster.READY_TIMEOUT,
-                    () -> etcd.leader(cluster, PROBE_TIMEOUT).filter(other -> !other.equals(leader)));
+                    () -> Leadership.of(etcd).leader(cluster, PROBE_TIMEOUT).filter(other -> !other.equals(leader)));
             assertThat(cut.affected()).isPositive();
         }
         CLUSTER.awaitReady();

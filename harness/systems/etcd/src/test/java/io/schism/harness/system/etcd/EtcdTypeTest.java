@@ -34,6 +34,6 @@ class EtcdTypeTest {
                 false,
                 line -> {});
 
-        assertThatThrownBy(() -> new EtcdType().create(options)).hasMessageContaining(message);
+        assertThatThrownBy(() -> new EtcdProvider().create(options)).hasMessageContaining(message);
     }
 }

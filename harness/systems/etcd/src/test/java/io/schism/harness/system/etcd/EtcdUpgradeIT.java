@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.schism.harness.Requires;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Upgrades;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.UpgradeControl;
 import io.schism.workloads.client.KeyValue;
@@ -32,12 +35,12 @@ class EtcdUpgradeIT {
 
     @Test
     void mixesVersionsRollsBackAndCompletesUpgrade() {
-        TestedSystem system = TestEtcd.orSkip();
+        Database system = TestEtcd.orSkip();
         NeedsEtcd.version("3.5");
         try (LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(3, directory))) {
             environment.start(system);
             Readiness.await(environment, system, START_TIMEOUT);
-            UpgradeControl upgrades = system.upgrades(environment).orElseThrow();
+            UpgradeControl upgrades = ((Upgrades) system).upgrades(environment);
             assumeThat(upgrades.unsupportedReason())
                     .as("an upgrade of the etcd on the PATH")
                     .isEmpty();
@@ -59,7 +62,7 @@ class EtcdUpgradeIT {
             assertThat(nodes)
                     .allSatisfy(node -> assertThat(upgrades.version(node)).contains(newer));
             for (Node node : nodes) {
-                try (Session session = system.session(environment.clientAddress(node), CALL_TIMEOUT)) {
+                try (Session session = system.connect(ClientContext.of(environment, node, CALL_TIMEOUT))) {
                     KeyValue store = session.capability(KeyValue.class).orElseThrow();
                     assertThat(store.get("before")).map(Versioned::value).contains("1");
                     assertThat(store.get("mixed")).map(Versioned::value).contains("2");
@@ -71,24 +74,25 @@ class EtcdUpgradeIT {
     @Test
     void reportsMissingUpgradeTarget() {
         Requires.etcd();
-        TestedSystem system = TestEtcd.with("etcd", Map.of("upgrade-to", "/nowhere/etcd"));
+        Database system = TestEtcd.with("etcd", Map.of("upgrade-to", "/nowhere/etcd"));
         try (LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(3, directory))) {
-            assertThat(system.upgrades(environment).orElseThrow().unsupportedReason())
+            assertThat(((Upgrades) system).upgrades(environment).unsupportedReason())
                     .hasValueSatisfying(
                             reason -> assertThat(reason).contains("--set upgrade-to=/nowhere/etcd", "cannot be run"));
         }
     }
 
     private static void restartWithVersion(
-            LocalEnvironment environment, TestedSystem system, UpgradeControl upgrades, Node node, String version) {
+            LocalEnvironment environment, Database system, UpgradeControl upgrades, Node node, String version) {
         environment.processes().kill(node);
         upgrades.install(node, version);
         environment.processes().start(node);
         Readiness.await(environment, system, START_TIMEOUT);
     }
 
-    private static void put(TestedSystem system, LocalEnvironment environment, String key, String value) {
-        try (Session session = system.sessionFactory(environment, CALL_TIMEOUT).open(0)) {
+    private static void put(Database system, LocalEnvironment environment, String key, String value) {
+        try (Session session = PinnedSessionFactory.of(system, environment, "register", CALL_TIMEOUT)
+                .open(0)) {
             session.capability(KeyValue.class).orElseThrow().put(key, value);
         }
     }

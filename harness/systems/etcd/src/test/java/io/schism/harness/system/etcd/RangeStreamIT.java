@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import io.schism.harness.system.PinnedSessionFactory;
 
 /** Tests streamed ranges against releases of etcd. */
 class RangeStreamIT {
@@ -38,8 +39,7 @@ class RangeStreamIT {
         @Test
         void matchesUnaryRange() {
             cluster.awaitReady();
-            try (Session session = cluster.system()
-                    .sessionFactory(cluster.environment(), Duration.ofSeconds(20))
+            try (Session session = PinnedSessionFactory.of(cluster.system(),cluster.environment(),"register", Duration.ofSeconds(20))
                     .open(0)) {
                 KeyValue store = session.require(KeyValue.class);
                 for (int i = 0; i < 50; i++) {

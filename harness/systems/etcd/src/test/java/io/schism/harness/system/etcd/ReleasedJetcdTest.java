@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Database;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Session;
@@ -55,7 +55,7 @@ class ReleasedJetcdTest {
 
     @Test
     void offersItsCapabilitiesAndRejectsSerializableReads() {
-        TestedSystem system = TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2"));
+        Database system = TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2"));
 
         assertThat(system.capabilities()).contains(Transactions.class).doesNotContain(Leases.class);
         assertThatThrownBy(() -> TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2", "read", "serializable")))

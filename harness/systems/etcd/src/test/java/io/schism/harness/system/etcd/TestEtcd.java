@@ -1,8 +1,8 @@
 package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.TestedSystem;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
@@ -12,15 +12,15 @@ final class TestEtcd {
     private TestEtcd() {}
 
     /** Creates a system from a specific etcd binary, given by path or version. */
-    static TestedSystem with(String program, Map<String, String> settings) {
-        return new EtcdType().create(SystemOptions.local(settings, Optional.of(program)));
+    static Database with(String program, Map<String, String> settings) {
+        return new EtcdProvider().create(SystemOptions.local(settings, Optional.of(program)));
     }
 
-    static TestedSystem orSkip() {
+    static Database orSkip() {
         return orSkip(Map.of());
     }
 
-    static TestedSystem orSkip(Map<String, String> settings) {
+    static Database orSkip(Map<String, String> settings) {
         try {
             return with("etcd", settings);
         } catch (EnvironmentException missing) {

@@ -5,11 +5,14 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.CompositeSession;
-import io.schism.harness.system.PinnedSessionFactory;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.FaultControls;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Lifecycle;
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.SystemOptions;
-import io.schism.harness.system.TestedSystem;
 import io.schism.harness.system.maelstrom.bus.Envelope;
 import io.schism.harness.system.maelstrom.bus.Latency;
 import io.schism.harness.system.maelstrom.bus.MessageBus;
@@ -19,10 +22,10 @@ import io.schism.harness.system.maelstrom.service.Services;
 import io.schism.harness.system.maelstrom.workload.MaelstromWorkloads;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.SessionFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** A cluster of user-supplied Maelstrom nodes, connected by a simulated network. */
-final class MaelstromSystem implements TestedSystem {
+final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultControls {
     private final Settings settings;
     private final SystemOptions options;
     private final MessageBus bus;
@@ -51,10 +54,10 @@ final class MaelstromSystem implements TestedSystem {
         this.settings = settings;
         this.options = options;
         this.bus = new MessageBus(
-                new Latency(settings.get(MaelstromType.LATENCY), settings.get(MaelstromType.DISTRIBUTION)),
+                new Latency(settings.get(MaelstromProvider.LATENCY), settings.get(MaelstromProvider.DISTRIBUTION)),
                 options.progress(),
-                messageLogger(settings.get(MaelstromType.LOG_SENT), "sent", options),
-                messageLogger(settings.get(MaelstromType.LOG_RECEIVED), "received", options));
+                messageLogger(settings.get(MaelstromProvider.LOG_SENT), "sent", options),
+                messageLogger(settings.get(MaelstromProvider.LOG_RECEIVED), "received", options));
     }
 
     private static Consumer<Envelope> messageLogger(boolean enabled, String verb, SystemOptions options) {
@@ -81,7 +84,7 @@ final class MaelstromSystem implements TestedSystem {
      * @throws IllegalArgumentException if no program was specified, or it cannot be executed
      */
     @Override
-    public void prepare(Path runDirectory) {
+    public void prepare(Environment environment, Path runDirectory) {
         String program = program()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "--system maelstrom needs a program to test; specify one, e.g. --binary ./my_node.py"));
@@ -103,7 +106,7 @@ final class MaelstromSystem implements TestedSystem {
     public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         List<String> command = new ArrayList<>(List.of(program().orElseThrow()));
         command.addAll(arguments());
-        if (!settings.get(MaelstromType.KEEP_DISK)) {
+        if (!settings.get(MaelstromProvider.KEEP_DISK)) {
             clearDirectory(Path.of(site.dataDirectory()));
         }
         List<Node> nodes = all.stream().map(NodeConfig::node).toList();
@@ -133,7 +136,7 @@ final class MaelstromSystem implements TestedSystem {
      * are stored separated by newlines. A setting without newlines is split at any whitespace.
      */
     private List<String> arguments() {
-        String text = settings.get(MaelstromType.ARGUMENTS);
+        String text = settings.get(MaelstromProvider.ARGUMENTS);
         return text.isBlank() ? List.of() : List.of(text.split(text.contains("\n") ? "\n" : "\\s+"));
     }
 
@@ -144,14 +147,14 @@ final class MaelstromSystem implements TestedSystem {
         if (options.workload().equals(MaelstromWorkloads.BROADCAST)) {
             handshake.put(
                     "topology",
-                    Map.of("topology", settings.get(MaelstromType.TOPOLOGY).neighbours(names)));
+                    Map.of("topology", settings.get(MaelstromProvider.TOPOLOGY).neighbours(names)));
         }
         return new NodeStreams(
                 site.node().name(),
                 process,
                 bus,
                 Path.of(site.logDirectory()).resolve("output.log"),
-                settings.get(MaelstromType.LOG_STDERR)
+                settings.get(MaelstromProvider.LOG_STDERR)
                         ? line -> options.progress().accept(site.node() + ": " + line)
                         : line -> {},
                 handshake);
@@ -171,7 +174,7 @@ final class MaelstromSystem implements TestedSystem {
         Map<Node, Long> sentCounts = new HashMap<>();
         environment.nodes().forEach(node -> sentCounts.put(node, bus.sentBy(node)));
         Optional<Node> busiest = environment.nodes().stream()
-                .filter(node -> healthy(environment, node, deadline))
+                .filter(this::isReady)
                 .max(Comparator.comparingLong(
                         node -> sentCounts.getOrDefault(node, 0L) - previousSentCounts.getOrDefault(node, 0L)));
         previousSentCounts = sentCounts;
@@ -179,7 +182,11 @@ final class MaelstromSystem implements TestedSystem {
     }
 
     @Override
-    public boolean healthy(Environment environment, Node node, Duration deadline) {
+    public boolean ready(ClientContext context) {
+        return isReady(context.node());
+    }
+
+    private boolean isReady(Node node) {
         NodeStreams streams = running.get(node);
         return streams != null && streams.ready();
     }
@@ -190,9 +197,10 @@ final class MaelstromSystem implements TestedSystem {
         return streams == null ? Optional.empty() : streams.fatalError();
     }
 
+    /** Replaces the environment's network, which the nodes do not use, with the simulated one. */
     @Override
-    public NetworkControl network(Environment environment) {
-        return bus.links();
+    public void addControls(Environment environment, Controls.Builder controls) {
+        controls.add(NetworkControl.class, bus.links());
     }
 
     @Override
@@ -200,14 +208,10 @@ final class MaelstromSystem implements TestedSystem {
         return Set.of(NodeClient.class);
     }
 
-    private Session session(String node, Duration deadline) {
-        NodeClient client = new NodeClient(bus, node, deadline);
-        return new CompositeSession(client::close, client);
-    }
-
     @Override
-    public SessionFactory sessionFactory(Environment environment, Duration callDeadline) {
-        return new PinnedSessionFactory<>(environment.nodes(), node -> session(node.name(), callDeadline));
+    public Session connect(ClientContext context) {
+        NodeClient client = new NodeClient(bus, context.node().name(), context.timeout());
+        return new CompositeSession(client::close, client);
     }
 
     @Override
@@ -221,6 +225,6 @@ final class MaelstromSystem implements TestedSystem {
         return List.of(
                 new ProtocolChecker(
                         bus.violations().all(), bus.interNodeMessages(), bus.lost(), bus.unresponsiveNodes()),
-                new SuccessRateChecker(settings.get(MaelstromType.AVAILABILITY), bus.blockedRequests()));
+                new SuccessRateChecker(settings.get(MaelstromProvider.AVAILABILITY), bus.blockedRequests()));
     }
 }

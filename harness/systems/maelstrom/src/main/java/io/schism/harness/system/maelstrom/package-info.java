@@ -1,7 +1,7 @@
 /**
  * Tests user-supplied programs, in any language, that speak the protocol of Maelstrom (jepsen-io/maelstrom): one JSON
  * message per line on standard input and output. The entry point is
- * {@link io.schism.harness.system.maelstrom.MaelstromType}.
+ * {@link io.schism.harness.system.maelstrom.MaelstromProvider}.
  */
 @NullMarked
 package io.schism.harness.system.maelstrom;

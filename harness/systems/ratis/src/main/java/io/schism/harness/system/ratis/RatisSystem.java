@@ -4,13 +4,24 @@ import io.schism.harness.disk.DataFiles;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
-import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.process.JvmOptions;
+import io.schism.harness.system.Administration;
 import io.schism.harness.system.CatchUpMembership;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.DataLayout;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.ElectionTimeout;
+import io.schism.harness.system.Leadership;
+import io.schism.harness.system.Lifecycle;
+import io.schism.harness.system.LogPatterns;
+import io.schism.harness.system.Membership;
 import io.schism.harness.system.NodePoll;
+import io.schism.harness.system.NodeRequirements;
 import io.schism.harness.system.OperatorClient;
+import io.schism.harness.system.Packaged;
+import io.schism.harness.system.Packaging;
 import io.schism.harness.system.Settings;
-import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.Snapshots;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.harness.system.ratis.RatisSettings.Append;
 import io.schism.harness.system.ratis.RatisSettings.Bootstrap;
@@ -24,7 +35,6 @@ import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.Session;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +50,18 @@ import java.util.regex.Pattern;
 import org.apache.ratis.server.RaftServer;
 
 /** A cluster of the Ratis store. Each node is a JVM that uses the harness's class path. */
-final class RatisSystem implements TestedSystem {
+final class RatisSystem
+        implements Database,
+                Leadership,
+                ElectionTimeout,
+                LogPatterns,
+                Packaged,
+                DataLayout,
+                NodeRequirements,
+                Lifecycle,
+                Membership,
+                Administration,
+                Snapshots {
     /** Command for a small, fast-starting JVM from the same JDK as the harness. */
     private static final List<String> JAVA_COMMAND = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -90,8 +111,13 @@ final class RatisSystem implements TestedSystem {
     }
 
     @Override
-    public ImageSpec imageSpec(Optional<String> program) {
-        return ImageSpec.ofHarnessClassPath(name());
+    public Packaging packaging() {
+        return Packaging.ofJava(System.getProperty("java.class.path"));
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return settings.get(RatisSettings.ELECTION_TIMEOUT);
     }
 
     @Override
@@ -102,7 +128,7 @@ final class RatisSystem implements TestedSystem {
 
     /** Rejects paths with a comma, which Ratis treats as a separator between storage directories. */
     @Override
-    public void prepare(Path runDirectory) {
+    public void prepare(Environment environment, Path runDirectory) {
         if (runDirectory.toAbsolutePath().toString().contains(",")) {
             throw new IllegalArgumentException("Ratis cannot store its data in " + runDirectory.toAbsolutePath()
                     + " because the path contains a comma; choose another directory with --runs");
@@ -188,26 +214,27 @@ final class RatisSystem implements TestedSystem {
     }
 
     @Override
-    public boolean healthy(Environment environment, Node node, Duration deadline) {
+    public boolean ready(ClientContext context) {
         // The node is healthy if a read succeeds. Reads fail without a leader and, except in the weak read modes,
         // without a quorum.
-        return operator(environment).query(node, deadline, NodeRpc::read).isPresent();
+        return operator(context.environment())
+                .query(context.node(), context.timeout(), NodeRpc::read)
+                .isPresent();
     }
 
     @Override
-    public Optional<MembershipControl> membership(Environment environment) {
-        return Optional.of(
-                new CatchUpMembership<>(operator(environment), new RatisMembers(), RatisMembers.TIMEOUT, joining));
+    public MembershipControl membership(Environment environment) {
+        return new CatchUpMembership<>(operator(environment), new RatisMembers(), RatisMembers.TIMEOUT, joining);
     }
 
     @Override
-    public Optional<AdminControl> admin(Environment environment) {
-        return Optional.of(new RatisMaintenance(operator(environment)));
+    public AdminControl admin(Environment environment) {
+        return new RatisMaintenance(operator(environment));
     }
 
     @Override
-    public Optional<SnapshotControl> snapshots(Environment environment) {
-        return Optional.of(new RatisSnapshots(operator(environment), joining));
+    public SnapshotControl snapshots(Environment environment) {
+        return new RatisSnapshots(operator(environment), joining);
     }
 
     private OperatorClient<PinnedChannel> operator(Environment environment) {
@@ -230,9 +257,9 @@ final class RatisSystem implements TestedSystem {
     }
 
     @Override
-    public Session session(InetSocketAddress address, Duration deadline) {
+    public Session connect(ClientContext context) {
         return RatisSession.create(
-                PinnedChannel.open(address, deadline, PinnedChannel::transportError),
+                PinnedChannel.open(context.address(), context.timeout(), PinnedChannel::transportError),
                 settings.get(RatisSettings.CLIENT) == RatisSettings.ClientMode.RETRYING);
     }
 

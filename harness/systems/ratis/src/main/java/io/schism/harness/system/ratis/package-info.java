@@ -1,6 +1,6 @@
 /**
  * The {@code ratis} system: a built-in key-value store based on Apache Ratis. The entry point is
- * {@link io.schism.harness.system.ratis.RatisType}. The code that runs inside a node is in the {@code node} subpackage.
+ * {@link io.schism.harness.system.ratis.RatisProvider}. The code that runs inside a node is in the {@code node} subpackage.
  */
 @NullMarked
 package io.schism.harness.system.ratis;

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.AdminControl.Action;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class RatisOperatorIT extends OperatorContract {
     @Override
-    protected TestedSystem system() {
-        return new RatisType().create();
+    protected Database system() {
+        return new RatisProvider().create();
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.schism.harness.system.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.system.TestedSystem.RoleChange;
+import io.schism.harness.system.LogPatterns.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,8 @@ import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.harness.Await;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemContract;
-import io.schism.harness.system.TestedSystem;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.KeyValue;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class RatisSystemIT extends SystemContract {
     @Override
-    protected TestedSystem system() {
+    protected Database system() {
         return new RatisSystem(RatisSettings.of(Map.of("snapshot-threshold", "100")));
     }
 

@@ -10,7 +10,6 @@ import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.workloads.catalog.Workloads;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -128,15 +127,15 @@ public final class BugsCommand extends Subcommand {
     }
 
     /** Returns a one-line reason and hint if the bug cannot be run with the installed systems. */
-    private static Optional<String> refusal(KnownBug bug) {
-        if (!Systems.names().contains(bug.system())) {
+    private Optional<String> refusal(KnownBug bug) {
+        if (!plugins().systemNames().contains(bug.system())) {
             return Optional.of(bug.name() + " needs " + bug.requirements());
         }
         if (bug.etcd().isEmpty()) {
             return Optional.empty();
         }
         try {
-            return refusal(bug, Systems.named("etcd").create().description().getOrDefault("version", ""));
+            return refusal(bug, plugins().system("etcd").create().description().getOrDefault("version", ""));
         } catch (EnvironmentException missing) {
             return Optional.of(bug.name() + ": " + missing.getMessage());
         }

@@ -88,13 +88,13 @@ public final class NightlyCommand extends Subcommand {
         int parts = part(1);
         long limit = bytes(keep);
         if (list) {
-            usage(() -> Campaign.preview(directory, budget, matrix, out::println))
+            usage(() -> Campaign.preview(plugins(), directory, budget, matrix, out::println))
                     .forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();
         }
-        Campaign campaign = usage(() ->
-                new Campaign(main.relaunchCommand(), directory, budget, matrix, part, parts, limit, out::println));
+        Campaign campaign = usage(() -> new Campaign(
+                plugins(), main.relaunchCommand(), directory, budget, matrix, part, parts, limit, out::println));
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
             return printResult(campaign.campaignDirectory(), campaign.run(), out);
         }

@@ -30,7 +30,7 @@ final class NightlyMergeCommand extends Subcommand {
     public Integer call() {
         try {
             CampaignDirectory campaign = CampaignDirectory.of(runs, CampaignDirectory.dayOf(shards));
-            CampaignReport report = MergedCampaign.of(shards, campaign);
+            CampaignReport report = MergedCampaign.of(plugins(), shards, campaign);
             return NightlyCommand.printResult(campaign, report, out());
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));

@@ -80,7 +80,7 @@ public final class ShrinkCommand extends Subcommand {
 
     private Shrink shrink(PrintWriter out) {
         try {
-            return new Shrink(main.relaunchCommand(), RunStore.open(run), budget, out::println);
+            return new Shrink(plugins(), main.relaunchCommand(), RunStore.open(run), budget, out::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         } catch (IllegalArgumentException e) {

@@ -292,7 +292,8 @@ public final class TuneCommand extends Subcommand {
                     diskDelay,
                     settings,
                     Optional.ofNullable(binary),
-                    Optional.empty());
+                    Optional.empty(),
+                    plugins());
             if (!settings.isEmpty()) {
                 var unused = requested.create(Map.of()); // rejects unknown settings
             }

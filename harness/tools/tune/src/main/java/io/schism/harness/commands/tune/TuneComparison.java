@@ -5,6 +5,7 @@ import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.system.OwnEnvironment;
 import io.schism.harness.tuning.Comparison;
 import io.schism.harness.tuning.Comparison.Row;
 import io.schism.harness.tuning.Conditions;
@@ -37,7 +38,7 @@ record TuneComparison(
      * {@code --try}, returns only the given conditions, keyed by the system's name.
      */
     static Map<String, Conditions> settings(Conditions conditions, @Nullable String candidates) {
-        if (conditions.create(Map.of()).environment().isPresent()) {
+        if (conditions.plugins().system(conditions.system()) instanceof OwnEnvironment) {
             throw new UsageException(conditions.system() + " starts its nodes itself; tune needs a ProcessCluster");
         }
         if (conditions.lossIsSimulated() || conditions.diskIsSimulated()) {

@@ -36,11 +36,12 @@ final class HarnessImage {
         for (String tool : TOOLS) {
             programs.put("/usr/bin/" + tool, Programs.require(tool, "coreutils util-linux procps"));
         }
+        String classPath = System.getProperty("java.class.path");
         String launcher = LAUNCHER.formatted(
                 ImageSpec.RUNTIME,
                 JvmOptions.ALLOW_NATIVE_ACCESS,
                 JvmOptions.ALLOW_UNSAFE,
-                ImageSpec.classPathInImage(),
+                ImageSpec.classPathInImage(classPath),
                 main.getName());
         List<Path> digestInputs = new ArrayList<>(programs.values());
         digestInputs.addAll(ImageSpec.classPath().sorted().toList());
@@ -49,7 +50,7 @@ final class HarnessImage {
                 LocalImages.REPOSITORY_PREFIX + "harness:" + ImageSpec.digest(digestInputs, Map.of()),
                 "Schism with " + (systems.isEmpty() ? "no etcd" : String.join(", ", systems.keySet())),
                 () -> {
-                    RootFilesystem files = ImageSpec.withHarnessClassPath();
+                    RootFilesystem files = ImageSpec.withClassPath(classPath);
                     programs.forEach((imagePath, program) -> files.programAt(program, imagePath));
                     return files.script("/usr/bin/schism", launcher);
                 });

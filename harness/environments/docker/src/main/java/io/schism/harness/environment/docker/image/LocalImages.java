@@ -70,8 +70,14 @@ public final class LocalImages {
         List<String> command = new ArrayList<>(localLaunch.command());
         String program = Path.of(command.get(0)).getFileName().toString();
         command.set(0, program.equals("java") ? ImageSpec.RUNTIME + "/bin/java" : program);
+        for (int i = 1; program.equals("java") && i < command.size() - 1; i++) {
+            if (List.of("-cp", "-classpath", "--class-path").contains(command.get(i))) {
+                command.set(i + 1, ImageSpec.classPathInImage(command.get(i + 1)));
+                break;
+            }
+        }
         Map<String, String> environment = new HashMap<>(localLaunch.environment());
-        environment.computeIfPresent("CLASSPATH", (name, path) -> ImageSpec.classPathInImage());
+        environment.computeIfPresent("CLASSPATH", (name, path) -> ImageSpec.classPathInImage(path));
         return new LaunchSpec(command, environment, localLaunch.files());
     }
 

@@ -1,0 +1,16 @@
+package io.schism.harness.system;
+
+import io.schism.harness.disk.DataFiles;
+import io.schism.harness.environment.Launcher;
+
+/** A {@link Database} that identifies the files in a node's data directory. Enables the {@code corrupt-file} fault. */
+@FunctionalInterface
+public interface DataLayout {
+    /** Returns the patterns of the write-ahead log and snapshot files. */
+    DataFiles dataFiles();
+
+    /** Returns the data files of the nodes that a launcher starts, or {@link DataFiles#UNKNOWN}. */
+    static DataFiles of(Launcher launcher) {
+        return launcher instanceof DataLayout layout ? layout.dataFiles() : DataFiles.UNKNOWN;
+    }
+}

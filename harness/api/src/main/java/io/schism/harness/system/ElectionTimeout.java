@@ -1,0 +1,16 @@
+package io.schism.harness.system;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** A {@link Database} that states how long its failure detector waits. A shorter fault causes no election. */
+@FunctionalInterface
+public interface ElectionTimeout {
+    /** Returns the configured time that a follower waits for its leader before it starts an election. */
+    Duration electionTimeout();
+
+    /** Returns the database's election timeout, or empty if it states none. */
+    static Optional<Duration> of(Database database) {
+        return database instanceof ElectionTimeout stated ? Optional.of(stated.electionTimeout()) : Optional.empty();
+    }
+}

@@ -1,0 +1,48 @@
+package io.schism.harness.system;
+
+import io.schism.checkers.Checker;
+import io.schism.harness.environment.Environment;
+import io.schism.nemesis.target.Node;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** A {@link Database} that takes part in the setup and cleanup of a run. Every method is optional. */
+public interface Lifecycle {
+    /**
+     * Prepares the run, for example by writing certificates to the run directory. Called once, before the first node
+     * starts.
+     *
+     * @throws IllegalArgumentException if an option of the run is unusable; the run directory is then removed
+     * @throws io.schism.harness.environment.EnvironmentException if the preparation fails
+     */
+    default void prepare(Environment environment, Path runDirectory) {}
+
+    /**
+     * Returns a one-line reason if a node that is not ready can never become ready, so that the harness stops waiting
+     * for it. Empty by default.
+     */
+    default Optional<String> fatalError(Node node) {
+        return Optional.empty();
+    }
+
+    /**
+     * Lets the system align its own timestamps with the history. Called once, when the cluster is ready.
+     *
+     * @param nanos the current time of the history, in nanoseconds
+     */
+    default void onHistoryStart(long nanos) {}
+
+    /**
+     * Releases the system's resources and returns checkers to run in addition to the workload's. Called once, after all
+     * nodes have stopped, even if the cluster never became ready.
+     */
+    default List<Checker> finish() {
+        return List.of();
+    }
+
+    /** Returns the database's implementation, or one that does nothing. */
+    static Lifecycle of(Database database) {
+        return database instanceof Lifecycle lifecycle ? lifecycle : new Lifecycle() {};
+    }
+}

@@ -1,0 +1,33 @@
+package io.schism.harness.system;
+
+import io.schism.harness.environment.Launcher;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A {@link Database} whose nodes need something unusual from the environment. Every method is optional. */
+public interface NodeRequirements {
+    /**
+     * Returns how many ports each node opens for peers that connect with plain TCP; 0 by default. Local nodes can be
+     * partitioned only if their peers use these ports or the forward proxy.
+     *
+     * @see io.schism.harness.environment.NodeConfig#peerPorts
+     */
+    default int tcpPeerPorts() {
+        return 0;
+    }
+
+    /** Returns the delay between consecutive node starts when the cluster first boots; zero by default. */
+    default Duration startInterval() {
+        return Duration.ZERO;
+    }
+
+    /** Returns a one-line reason if faults must not change the nodes' monotonic clock. Empty by default. */
+    default Optional<String> monotonicClockUnsupportedReason() {
+        return Optional.empty();
+    }
+
+    /** Returns the requirements of the nodes that a launcher starts, or the defaults. */
+    static NodeRequirements of(Launcher launcher) {
+        return launcher instanceof NodeRequirements requirements ? requirements : new NodeRequirements() {};
+    }
+}

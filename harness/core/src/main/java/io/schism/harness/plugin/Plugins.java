@@ -1,0 +1,164 @@
+package io.schism.harness.plugin;
+
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Spelling;
+import io.schism.harness.system.SystemWorkloads;
+import io.schism.harness.system.TestDefaults;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.catalog.FaultProvider;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.catalog.Workloads;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The registry of the plug-ins that one class loader provides: systems, faults and any other service listed in
+ * {@code META-INF/services}. Immutable. The command line creates one registry and passes it to everything that looks up
+ * a plug-in by name.
+ */
+public final class Plugins {
+    private final ClassLoader loader;
+    private final List<DatabaseProvider> systems;
+    private final List<DatabaseProvider> userSystems;
+    private final List<FaultProvider> faultProviders;
+
+    private Plugins(ClassLoader loader, List<DatabaseProvider> unlisted) {
+        this.loader = loader;
+        List<DatabaseProvider> listed = services(DatabaseProvider.class);
+        this.userSystems = Stream.concat(
+                        unlisted.stream().filter(system -> listed.stream().noneMatch(system.getClass()::isInstance)),
+                        listed.stream().filter(Plugins::isFromUser))
+                .toList();
+        // The order of a class path is arbitrary, but help and reference pages must be stable.
+        Stream<DatabaseProvider> installed = listed.stream()
+                .filter(system -> !isFromUser(system))
+                .sorted(Comparator.comparing((DatabaseProvider system) ->
+                                !TestDefaults.of(system).isDefaultSystem())
+                        .thenComparing(DatabaseProvider::name));
+        this.systems = Stream.concat(installed, userSystems.stream()).toList();
+        this.faultProviders = services(FaultProvider.class);
+        Set<String> names = new HashSet<>();
+        for (DatabaseProvider system : systems) {
+            if (!names.add(system.name())) {
+                throw new IllegalArgumentException(
+                        "two systems have the name " + system.name() + "; rename your class or override name()");
+            }
+        }
+    }
+
+    /** Returns the plug-ins on Schism's own class path. */
+    public static Plugins installed() {
+        return Installed.PLUGINS;
+    }
+
+    /**
+     * Loads the plug-ins that a class loader and its parents provide.
+     *
+     * @param unlisted further systems, which have no entry in {@code META-INF/services}
+     * @throws IllegalArgumentException if two systems have the same name
+     * @throws java.util.ServiceConfigurationError if a listed class cannot be instantiated
+     */
+    public static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted) {
+        return new Plugins(loader, unlisted);
+    }
+
+    /** Returns a new instance of every implementation of a service, in class path order. */
+    public <T> List<T> services(Class<T> service) {
+        return ServiceLoader.load(service, loader).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+    }
+
+    /**
+     * Returns the built-in faults and those of every {@link FaultProvider}.
+     *
+     * @throws IllegalArgumentException if two faults have the same name
+     */
+    public FaultCatalog faults() {
+        return FaultCatalog.standardWith(faultProviders);
+    }
+
+    /** Returns all systems: the default, the other installed ones by name, and then the {@link #userSystems}. */
+    public List<DatabaseProvider> systems() {
+        return systems;
+    }
+
+    /** Returns the systems that are not on Schism's own class path, such as those of {@code --plugin}. */
+    public List<DatabaseProvider> userSystems() {
+        return userSystems;
+    }
+
+    /** Returns the names of the {@link #systems}, without aliases. */
+    public List<String> systemNames() {
+        return systems.stream().map(DatabaseProvider::name).toList();
+    }
+
+    /**
+     * Returns the system to test when {@code --system} is omitted.
+     *
+     * @throws IllegalArgumentException if there is no system
+     */
+    public DatabaseProvider defaultSystem() {
+        return systems.stream().findFirst().orElseThrow(Plugins::noSystem);
+    }
+
+    /** Returns the system with the given name or, failing that, alias. */
+    public Optional<DatabaseProvider> findSystem(String name) {
+        return Stream.concat(
+                        systems.stream().filter(system -> system.name().equals(name)),
+                        systems.stream().filter(system -> system.aliases().contains(name)))
+                .findFirst();
+    }
+
+    /**
+     * Returns the system with the given name or alias.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the known systems
+     */
+    public DatabaseProvider system(String name) {
+        return findSystem(name)
+                .orElseThrow(() -> systems.isEmpty()
+                        ? noSystem()
+                        : new IllegalArgumentException(
+                                "--system " + name + " is not known" + Spelling.hint(name, systemNames())));
+    }
+
+    /** Returns the built-in workloads, followed by those of each system. Names can repeat. */
+    public List<SessionWorkload> workloads() {
+        return Stream.concat(
+                        Workloads.all().stream(),
+                        systems.stream().flatMap(system -> SystemWorkloads.of(system).workloads().stream()))
+                .toList();
+    }
+
+    /**
+     * Returns the first of the {@link #workloads} with the given name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public SessionWorkload workload(String name) {
+        return workloads().stream()
+                .filter(workload -> workload.name().equals(name))
+                .findFirst()
+                .orElseGet(() -> Workloads.named(name));
+    }
+
+    private static boolean isFromUser(DatabaseProvider system) {
+        return !Objects.equals(system.getClass().getClassLoader(), Plugins.class.getClassLoader());
+    }
+
+    private static IllegalArgumentException noSystem() {
+        return new IllegalArgumentException("no system is installed; load one with --plugin PATH");
+    }
+
+    /** Defers loading until the first use. */
+    private static final class Installed {
+        static final Plugins PLUGINS = load(Plugins.class.getClassLoader(), List.of());
+    }
+}

@@ -1,0 +1,53 @@
+package io.schism.harness.custom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.harness.system.DatabaseProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UserPluginsTest {
+    @TempDir
+    Path classes;
+
+    /** Compiles a cluster class that depends on a library class. */
+    @BeforeEach
+    void compile() throws IOException {
+        Path source = Files.writeString(classes.resolve("MyStore.java"), """
+                public class MyStore extends Library {
+                    public io.schism.harness.custom.ClusterClient client() { return null; }
+                }
+                abstract class Library extends io.schism.harness.custom.ProcessCluster {
+                    protected java.util.List<String> command(
+                            io.schism.harness.custom.ProcessNode node,
+                            java.util.List<io.schism.harness.custom.ProcessNode> all) { return null; }
+                }
+                """);
+        String path = System.getProperty("java.class.path");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-d", classes.toString(), "-cp", path, source.toString()))
+                .isZero();
+    }
+
+    @Test
+    void namesClusterAfterItsClass() {
+        assertThat(UserPlugins.load(classes.toString()).userSystems())
+                .extracting(DatabaseProvider::name)
+                .containsExactly("my-store");
+    }
+
+    @Test
+    void reportsMissingLibraryClass() throws IOException {
+        Files.delete(classes.resolve("Library.class"));
+
+        assertThatThrownBy(() -> UserPlugins.load(classes.toString()).userSystems())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("MyStore cannot be loaded", "Library", "copy-dependencies");
+    }
+}

@@ -1,0 +1,89 @@
+package io.schism.harness.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.target.Node;
+import io.schism.nemesis.target.ProcessControl;
+import io.schism.nemesis.target.ProcessControl.State;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+final class ReadinessTest {
+    private static final Node N1 = new Node("n1");
+    private static final Node N2 = new Node("n2");
+    private static final Duration SHORT = Duration.ofSeconds(2);
+
+    private final CountDownLatch never = new CountDownLatch(1);
+    private final AtomicInteger queryCount = new AtomicInteger();
+
+    @Test
+    void timesOutWhenEnvironmentHangs() {
+        assertThatThrownBy(() -> await(node -> hang()))
+                .isInstanceOf(EnvironmentException.class)
+                .hasMessageStartingWith("silent is not ready after 2 s: no response from n1, n2");
+
+        assertThat(queryCount).as("queries in flight, one per node").hasValue(2);
+        never.countDown();
+    }
+
+    @Test
+    void reportsDeadNodeWhileAnotherQueryHangs() {
+        assertThatThrownBy(() -> await(node -> node.equals(N1) ? hang() : State.DEAD))
+                .hasMessageStartingWith("n2 exited before silent was ready\nlast lines of its log:\nlog of n2");
+        never.countDown();
+    }
+
+    @Test
+    void doesNotReportDeadWhenStateQueryFails() {
+        assertThatThrownBy(() -> await(node -> {
+                    throw new FaultException("no such container");
+                }))
+                .hasMessageStartingWith("silent is not ready after 2 s");
+    }
+
+    private void await(Function<Node, State> states) {
+        ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> {
+            queryCount.incrementAndGet();
+            return states.apply((Node) arguments[0]);
+        });
+        Environment environment = stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "nodes" -> List.of(N1, N2);
+            case "processes" -> processes;
+            case "clientAddress" -> InetSocketAddress.createUnresolved("node", 1);
+            case "logTail" -> "log of " + arguments[0];
+            default -> throw new UnsupportedOperationException(method.getName());
+        });
+        Database system = stub(Database.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "name" -> "silent";
+            case "ready" -> false;
+            default -> throw new UnsupportedOperationException(method.getName());
+        });
+        Readiness.await(environment, system, SHORT);
+    }
+
+    private State hang() {
+        try {
+            never.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return State.DEAD;
+    }
+
+    private static <T> T stub(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}

@@ -1,0 +1,83 @@
+package io.schism.harness.system.ratis;
+
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Documented;
+import io.schism.harness.system.Packaging;
+import io.schism.harness.system.SystemOptions;
+import io.schism.harness.system.TestDefaults;
+import io.schism.nemesis.schedule.Parameter;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
+public final class RatisProvider implements DatabaseProvider, Documented, TestDefaults, Binaries {
+    @Override
+    public String name() {
+        return "ratis";
+    }
+
+    @Override
+    public Set<String> aliases() {
+        return Set.of("raft");
+    }
+
+    @Override
+    public boolean isDefaultSystem() {
+        return true;
+    }
+
+    @Override
+    public Set<Class<?>> defaultCapabilities() {
+        return RatisSession.CAPABILITIES;
+    }
+
+    @Override
+    public String summary() {
+        return "A built-in replicated key-value store based on [Apache Ratis](https://ratis.apache.org). Each node is a"
+                + " JVM; there is nothing to install.";
+    }
+
+    @Override
+    public List<Parameter<?>> parameters() {
+        return RatisSettings.ALL;
+    }
+
+    @Override
+    public String notes() {
+        return """
+                ### Known bugs of Ratis 3.3.0
+
+                Schism found these bugs. `./schism bugs NAME` reproduces the named ones.
+
+                - A leader that is partitioned from its followers can serve a stale linearizable read
+                  (`ratis-linearizable-reads`). A `ratis` run is therefore occasionally *invalid*. `--set read=logged` does not
+                  have this bug.
+                - Composed appends can lose entries (`ratis-composed-appends`). `--set append=composed` enables them.
+                - Nodes that start with different first log entries can diverge permanently. They share the first entry unless you use
+                  `--set bootstrap=per-node`.
+                """;
+    }
+
+    @Override
+    public Database create(SystemOptions options) {
+        return new RatisSystem(RatisSettings.of(options.settings()));
+    }
+
+    @Override
+    public Optional<String> unsupportedReason(String program) {
+        String version = String.valueOf(create().description().get("version"));
+        return program.equals(version)
+                ? Optional.empty()
+                : Optional.of("ratis " + program + " is not available; Schism bundles only Apache Ratis " + version);
+    }
+
+    @Override
+    public List<Packaging> packagings(List<String> programs, Consumer<String> progress) {
+        return List.of(new RatisSystem(RatisSettings.of(Map.of())).packaging());
+    }
+}
