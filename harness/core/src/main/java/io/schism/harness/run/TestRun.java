@@ -105,8 +105,8 @@ public final class TestRun {
                 environment.prepare(faults.needs());
                 startCluster(environment, directory);
                 log = RunLog.open(directory, info);
-Lifecycle.of(system).onHistoryStart(log.nanos());
-workload.untested(options).ifPresent(log::note);
+                Lifecycle.of(system).onHistoryStart(log.nanos());
+                workload.untested(options).ifPresent(log::note);
                 log.watchRoles(system, environment);
                 JvmWatchdog watchdog = JvmWatchdog.start(
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);

@@ -3,8 +3,6 @@ package io.schism.harness.environment.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.Await;
-import io.schism.harness.system.ClientContext;
-import io.schism.harness.system.Leadership;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
@@ -54,14 +52,13 @@ final class EtcdClusterIT {
     private void awaitHealthy() {
         Await.until(
                 "all healthy",
-                () -> environment.nodes().stream()
-                        .allMatch(node -> etcd.ready(ClientContext.of(environment, node, SECOND))));
+                () -> environment.nodes().stream().allMatch(node -> etcd.healthy(environment, node, SECOND)));
     }
 
     private Node awaitLeader() {
         List<Node> found = new ArrayList<>();
         Await.until("a leader", () -> {
-            Leadership.of(etcd).leader(environment, SECOND).ifPresent(found::add);
+            etcd.leader(environment, SECOND).ifPresent(found::add);
             return !found.isEmpty();
         });
         return found.get(0);
@@ -103,8 +100,7 @@ final class EtcdClusterIT {
         ActiveLinkImpairment partition = environment.network().impair(new LinkImpairment.Drop(), bothWays(leader));
         Await.until(
                 "another leader",
-                () -> Leadership.of(etcd)
-                        .leader(environment, SECOND)
+                () -> etcd.leader(environment, SECOND)
                         .filter(node -> !node.equals(leader))
                         .isPresent());
         Node successor = awaitLeader();
@@ -136,8 +132,7 @@ final class EtcdClusterIT {
             // Without heartbeats the follower starts an election. The test accepts any node as the leader afterwards.
             Await.until(
                     "a working leader",
-                    () -> Leadership.of(etcd)
-                            .leader(environment, SECOND)
+                    () -> etcd.leader(environment, SECOND)
                             .filter(node -> etcd.put(environment, node, "k", "v", Duration.ofSeconds(2)))
                             .isPresent());
         }
@@ -155,8 +150,7 @@ final class EtcdClusterIT {
             Await.until("bytes held", () -> pair.affected() > 0);
             Await.until(
                     "a working leader",
-                    () -> Leadership.of(etcd)
-                            .leader(environment, SECOND)
+                    () -> etcd.leader(environment, SECOND)
                             .filter(node -> etcd.put(environment, node, "k", "v", Duration.ofSeconds(2)))
                             .isPresent());
         }
@@ -187,12 +181,10 @@ final class EtcdClusterIT {
         assertThat(environment.processes().state(leader)).isEqualTo(State.PAUSED);
         Await.until(
                 "another leader",
-                () -> Leadership.of(etcd)
-                        .leader(environment, Duration.ofMillis(300))
+                () -> etcd.leader(environment, Duration.ofMillis(300))
                         .filter(node -> !node.equals(leader))
                         .isPresent());
-        assertThat(etcd.ready(ClientContext.of(environment, leader, Duration.ofMillis(300))))
-                .isFalse();
+        assertThat(etcd.healthy(environment, leader, Duration.ofMillis(300))).isFalse();
 
         environment.processes().resume(leader);
         awaitHealthy();

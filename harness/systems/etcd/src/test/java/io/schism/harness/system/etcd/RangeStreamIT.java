@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.harness.SharedCluster;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Ranges;
 import io.schism.workloads.client.Session;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import io.schism.harness.system.PinnedSessionFactory;
 
 /** Tests streamed ranges against releases of etcd. */
 class RangeStreamIT {
@@ -39,7 +39,8 @@ class RangeStreamIT {
         @Test
         void matchesUnaryRange() {
             cluster.awaitReady();
-            try (Session session = PinnedSessionFactory.of(cluster.system(),cluster.environment(),"register", Duration.ofSeconds(20))
+            try (Session session = PinnedSessionFactory.of(
+                            cluster.system(), cluster.environment(), "register", Duration.ofSeconds(20))
                     .open(0)) {
                 KeyValue store = session.require(KeyValue.class);
                 for (int i = 0; i < 50; i++) {
