@@ -2,6 +2,8 @@ import io.schism.harness.custom.ClusterClient;
 import io.schism.harness.custom.NotAppliedException;
 import io.schism.harness.custom.ProcessCluster;
 import io.schism.harness.custom.ProcessNode;
+import io.schism.harness.system.Packaged;
+import io.schism.harness.system.Packaging;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,12 +15,24 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Tells Schism how to start the nodes of the store and how to connect to them. */
-public class MyStore extends ProcessCluster {
+public class MyStore extends ProcessCluster implements Packaged {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         String nodes = all.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(","));
         return List.of("java", "-Xmx64m", "-cp", classPath(), "StoreNode", "" + node.number(), "" + node.clientPort(),
-                "" + node.peerPorts().get(0), nodes);
+                "" + node.peerPorts().get(0), nodes, node.host());
+    }
+
+    /** Lets the nodes run in containers and on SSH hosts. */
+    @Override
+    public Packaging packaging() {
+        return Packaging.ofJava(classPath());
+    }
+
+    /** Passes FIXED on, because only local nodes inherit the variables of the harness. */
+    @Override
+    protected Map<String, String> environment(ProcessNode node) {
+        return Map.of("FIXED", System.getenv().getOrDefault("FIXED", "false"));
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * replicates them asynchronously. The seeded bug is that every node serves reads from its local replica. With
  * FIXED=true, followers forward reads to the leader.
  *
- * <p>Arguments: node number, client port, peer port, addresses of all nodes.
+ * <p>Arguments: node number, client port, peer port, addresses of all nodes, address to listen on.
  */
 public class StoreNode {
     static final boolean FIXED = Boolean.parseBoolean(System.getenv("FIXED"));
@@ -29,12 +29,12 @@ public class StoreNode {
         isLeader = args[0].equals("1");
         nodes = List.of(args[3].split(","));
         System.out.println("node " + args[0] + (isLeader ? " leads" : " follows") + " in term 1");
-        CompletableFuture.runAsync(() -> serve(Integer.parseInt(args[2]), true));
-        serve(Integer.parseInt(args[1]), false);
+        CompletableFuture.runAsync(() -> serve(args[4], Integer.parseInt(args[2]), true));
+        serve(args[4], Integer.parseInt(args[1]), false);
     }
 
-    static void serve(int port, boolean fromPeer) {
-        try (ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+    static void serve(String host, int port, boolean fromPeer) {
+        try (ServerSocket server = new ServerSocket(port, 50, InetAddress.getByName(host))) {
             while (true) {
                 Socket socket = server.accept();
                 new Thread(() -> handle(socket, fromPeer)).start();

@@ -1,7 +1,11 @@
 import io.schism.harness.custom.ClusterClient;
+import io.schism.harness.custom.LeadershipTransfer;
 import io.schism.harness.custom.NotAppliedException;
 import io.schism.harness.custom.ProcessCluster;
 import io.schism.harness.custom.ProcessNode;
+import io.schism.harness.custom.Reconfigurable;
+import io.schism.harness.custom.ReplicaState;
+import io.schism.harness.custom.SnapshotTrigger;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -16,14 +20,27 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Tells Schism how to start the nodes of the store and how to connect to them. */
-public class JraftStore extends ProcessCluster {
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+public class JraftStore extends ProcessCluster
+        implements Reconfigurable, LeadershipTransfer, SnapshotTrigger, ReplicaState {
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         // RocksDB extracts a native library into java.io.tmpdir, and a killed node would leave it behind.
-        return List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + node.data(), "-cp", classPath(), "StoreNode",
-                "" + node.clientPort(), "" + node.peerPorts().get(0), node.advertisedAddress(), node.joins() ? "" : addresses(all), node.data());
+        return List.of(
+                "java",
+                "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + node.data(),
+                "-cp",
+                classPath(),
+                "StoreNode",
+                "" + node.clientPort(),
+                "" + node.peerPorts().get(0),
+                node.advertisedAddress(),
+                node.joins() ? "" : addresses(all),
+                node.data());
     }
 
     /** Returns the default settings; {@link StoreNode} documents them. */
@@ -42,7 +59,7 @@ public class JraftStore extends ProcessCluster {
         return Map.of("leader", "leads in term (?<term>\\d+)", "follower", "follows in term (?<term>\\d+)");
     }
 
-    // Admin operations. Each method is optional and enables more faults.
+    // Admin operations. Each interface is optional and enables more faults.
 
     @Override
     public List<String> members(String node) throws Exception {
@@ -116,7 +133,8 @@ public class JraftStore extends ProcessCluster {
 
         @Override
         public Object invoke(String operation, List<Object> arguments) throws Exception {
-            String request = operation + " " + arguments.stream().map(String::valueOf).collect(Collectors.joining(" "));
+            String request =
+                    operation + " " + arguments.stream().map(String::valueOf).collect(Collectors.joining(" "));
             HttpResponse<String> response;
             try {
                 response = post(node, request, Duration.ofSeconds(2));
@@ -124,8 +142,12 @@ public class JraftStore extends ProcessCluster {
                 throw new NotAppliedException("connection refused");
             }
             return switch (response.statusCode()) {
-                case 200 -> operation.equals("cas") ? (Object) Boolean.valueOf(response.body())
-                        : operation.equals("read") && !response.body().equals("null") ? Long.valueOf(response.body()) : null;
+                case 200 ->
+                    operation.equals("cas")
+                            ? (Object) Boolean.valueOf(response.body())
+                            : operation.equals("read") && !response.body().equals("null")
+                                    ? Long.valueOf(response.body())
+                                    : null;
                 case StoreNode.REFUSED -> throw new NotAppliedException(response.body());
                 default -> throw new IOException(response.body()); // indeterminate: the request may have taken effect
             };

@@ -1,4 +1,5 @@
 import io.schism.harness.custom.ClusterClient;
+import io.schism.harness.custom.LeaderQuery;
 import io.schism.harness.custom.ProcessCluster;
 import io.schism.harness.custom.ProcessNode;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.client.FourLetterWordMain;
 
 /** Tells Schism how to start unmodified Apache ZooKeeper servers. */
-public class Zookeeper extends ProcessCluster {
+public class Zookeeper extends ProcessCluster implements LeaderQuery {
     private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
 
     /** Returns the default settings; README.md documents them. */
@@ -31,9 +32,17 @@ public class Zookeeper extends ProcessCluster {
     protected List<String> command(ProcessNode node, List<ProcessNode> all) throws IOException {
         clientPorts.put(node.name(), node.clientPort());
         // Followers time out after 1 s (tickTime × syncLimit), so that short faults cause elections.
-        List<String> lines = new ArrayList<>(List.of("tickTime=200", "syncLimit=5", "initLimit=25", "maxSessionTimeout=10000",
-                "dataDir=" + node.data(), "preAllocSize=1024", "admin.enableServer=false", "maxClientCnxns=0",
-                "clientPortAddress=" + ProcessNode.HOST, "clientPort=" + node.clientPort()));
+        List<String> lines = new ArrayList<>(List.of(
+                "tickTime=200",
+                "syncLimit=5",
+                "initLimit=25",
+                "maxSessionTimeout=10000",
+                "dataDir=" + node.data(),
+                "preAllocSize=1024",
+                "admin.enableServer=false",
+                "maxClientCnxns=0",
+                "clientPortAddress=" + ProcessNode.HOST,
+                "clientPort=" + node.clientPort()));
         for (ProcessNode other : all) {
             // A server binds the ports in its own entry and reaches its peers at their advertised ports.
             List<Integer> ports = other.equals(node) ? other.peerPorts() : other.advertisedPorts();
@@ -41,9 +50,15 @@ public class Zookeeper extends ProcessCluster {
         }
         Path data = Files.createDirectories(Path.of(node.data()));
         Files.writeString(data.resolve("myid"), "" + node.number());
-        return List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1",
-                "-Dznode.container.checkIntervalMs=" + setting("sweep-ms"), "-cp", classPath(),
-                "org.apache.zookeeper.server.quorum.QuorumPeerMain", Files.write(data.resolve("zoo.cfg"), lines).toString());
+        return List.of(
+                "java",
+                "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
+                "-Dznode.container.checkIntervalMs=" + setting("sweep-ms"),
+                "-cp",
+                classPath(),
+                "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+                Files.write(data.resolve("zoo.cfg"), lines).toString());
     }
 
     @Override
@@ -54,7 +69,9 @@ public class Zookeeper extends ProcessCluster {
     /** Queries the servers for the leader, because no log line contains both the role and the term. */
     @Override
     public Optional<String> leader() {
-        return clientPorts.keySet().stream().filter(node -> status(node).contains("Mode: leader")).findFirst();
+        return clientPorts.keySet().stream()
+                .filter(node -> status(node).contains("Mode: leader"))
+                .findFirst();
     }
 
     private String status(String node) {

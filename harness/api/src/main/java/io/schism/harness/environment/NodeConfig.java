@@ -16,7 +16,7 @@ import java.util.OptionalInt;
  * @param logDirectory the directory for logs
  * @param forwardProxyPort the loopback port of the HTTP proxy (absolute-form requests and CONNECT) through which this
  *     node must reach its peers; empty if it connects directly
- * @param peerPorts additional peer ports, for systems whose peers use plain TCP; usually empty
+ * @param peerPorts the proxied ports of a local node whose peers use plain TCP; see {@link #tcpPeerPort}
  */
 public record NodeConfig(
         Node node,
@@ -58,7 +58,29 @@ public record NodeConfig(
      */
     public record PeerPort(int listenPort, int advertisedPort) {}
 
-    /** Returns the {@code host:port} that this node advertises to its peers. */
+    /**
+     * Returns one of the node's ports for peers that connect with plain TCP, in any environment.
+     *
+     * @param index less than the number that the system declares in {@code NodeRequirements.tcpPeerPorts}
+     */
+    public PeerPort tcpPeerPort(int index) {
+        return isProxied() ? peerPorts.get(index) : new PeerPort(peerPort + index, peerPort + index);
+    }
+
+    /** Returns the host on which peers reach the {@linkplain PeerPort#advertisedPort advertised TCP ports}. */
+    public String tcpPeerHost() {
+        return isProxied() ? listenHost : advertisedHost;
+    }
+
+    /** Returns whether the node shares a machine with its peers, so that its traffic must pass through a proxy. */
+    public boolean isProxied() {
+        return forwardProxyPort.isPresent() || !peerPorts.isEmpty();
+    }
+
+    /**
+     * Returns the {@code host:port} that this node advertises to peers that honor the {@link #forwardProxyPort}. Other
+     * peers use {@link #tcpPeerHost} and {@link #tcpPeerPort}.
+     */
     public String advertisedPeerAddress() {
         return advertisedHost + ":" + peerPort;
     }

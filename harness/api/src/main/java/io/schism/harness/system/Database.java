@@ -33,7 +33,9 @@ import java.util.Set;
  *
  * <p>That is enough for every workload that the capabilities support, and for the process, network, clock and disk
  * faults of the environment. {@code schism --plugin} finds a public class with a no-argument constructor and creates
- * one instance per run. To declare settings, add a {@link DatabaseProvider}.
+ * one instance per run. To declare settings, add a {@link DatabaseProvider}. If nodes connect to each other with plain
+ * TCP, declare their ports in {@link NodeRequirements#tcpPeerPorts} and configure them from
+ * {@link NodeConfig#tcpPeerPort}.
  *
  * <p>Everything else is an optional interface that the same class implements:
  *

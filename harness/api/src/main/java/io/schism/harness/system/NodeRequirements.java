@@ -8,9 +8,9 @@ import java.util.Optional;
 public interface NodeRequirements {
     /**
      * Returns how many ports each node opens for peers that connect with plain TCP; 0 by default. Local nodes can be
-     * partitioned only if their peers use these ports or the forward proxy.
+     * partitioned only if their peers use these ports or the forward proxy. SSH hosts support one such port.
      *
-     * @see io.schism.harness.environment.NodeConfig#peerPorts
+     * @see io.schism.harness.environment.NodeConfig#tcpPeerPort
      */
     default int tcpPeerPorts() {
         return 0;

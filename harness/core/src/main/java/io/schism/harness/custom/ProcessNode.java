@@ -47,39 +47,20 @@ public record ProcessNode(
 
     static ProcessNode of(NodeConfig config, int peerPortCount, boolean joins) {
         String name = config.node().name();
-        int number = Integer.parseInt(name.substring(1));
-        if (isProxied(config)) {
-            return new ProcessNode(
-                    name,
-                    number,
-                    config.clientPort(),
-                    config.peerPorts().stream()
-                            .map(NodeConfig.PeerPort::listenPort)
-                            .toList(),
-                    config.peerPorts().stream()
-                            .map(NodeConfig.PeerPort::advertisedPort)
-                            .toList(),
-                    Path.of(config.dataDirectory()).toAbsolutePath().toString(),
-                    joins);
-        }
-        List<Integer> ports = IntStream.range(config.peerPort(), config.peerPort() + peerPortCount)
-                .boxed()
-                .toList();
+        List<NodeConfig.PeerPort> ports =
+                IntStream.range(0, peerPortCount).mapToObj(config::tcpPeerPort).toList();
         return new ProcessNode(
                 name,
-                number,
+                Integer.parseInt(name.substring(1)),
                 config.clientPort(),
-                ports,
-                ports,
-                config.dataDirectory(),
+                ports.stream().map(NodeConfig.PeerPort::listenPort).toList(),
+                ports.stream().map(NodeConfig.PeerPort::advertisedPort).toList(),
+                config.isProxied()
+                        ? Path.of(config.dataDirectory()).toAbsolutePath().toString()
+                        : config.dataDirectory(),
                 joins,
                 config.listenHost(),
-                config.advertisedHost());
-    }
-
-    /** Returns whether the node shares this machine with its peers, and reaches them through a proxy. */
-    static boolean isProxied(NodeConfig config) {
-        return config.forwardProxyPort().isPresent() || !config.peerPorts().isEmpty();
+                config.tcpPeerHost());
     }
 
     /** Returns the {@code host:port} to listen on for clients. */

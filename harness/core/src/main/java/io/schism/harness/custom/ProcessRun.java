@@ -85,7 +85,7 @@ final class ProcessRun {
             return false;
         }
         try (Socket socket = new Socket()) {
-            if (ProcessNode.isProxied(config)) {
+            if (config.isProxied()) {
                 socket.connect(new InetSocketAddress(config.listenHost(), config.clientPort()));
                 return true;
             }

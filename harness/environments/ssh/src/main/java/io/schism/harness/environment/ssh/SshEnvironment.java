@@ -210,6 +210,12 @@ public final class SshEnvironment implements Environment {
 
     @Override
     public void start(Launcher launcher) {
+        int peerPorts = NodeRequirements.of(launcher).tcpPeerPorts();
+        if (peerPorts > 1) {
+            // Traffic on the other ports would escape network faults.
+            throw new EnvironmentException("--env ssh supports one peer port per node, but the system needs "
+                    + peerPorts + "; use --env local or docker");
+        }
         processes.launcher(launcher);
         try {
             machines.forEachInParallel(nodes, processes::prepare);
