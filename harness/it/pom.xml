@@ -10,6 +10,11 @@
   <artifactId>schism-it</artifactId>
   <description>Integration tests that span several modules. Built only with -Pit.</description>
 
+  <properties>
+    <!-- This module has only tests. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->

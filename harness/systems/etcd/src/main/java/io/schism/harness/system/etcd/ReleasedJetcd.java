@@ -23,6 +23,7 @@ import java.util.logging.Logger;
  */
 final class ReleasedJetcd {
     private static final String ENTRY = "io.schism.jetcd.JetcdStores";
+    private static final String REPAIR = "use the release archive, or run mvn -Dquick package in a clone";
     private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.replay.");
 
     /**
@@ -50,7 +51,7 @@ final class ReleasedJetcd {
                     .getConstructor(List.class, Duration.class, boolean.class)
                     .newInstance(endpoints, timeout, retries);
         } catch (ReflectiveOperationException e) {
-            throw new EnvironmentException("jetcd 0.8.2 cannot be loaded (" + e + "); run mvn -Dquick package", e);
+            throw new EnvironmentException("jetcd 0.8.2 cannot be loaded (" + e + "); " + REPAIR, e);
         }
     }
 
@@ -63,37 +64,44 @@ final class ReleasedJetcd {
         return new URLClassLoader("jetcd-0.8.2", jars().toArray(new URL[0]), new SharedApiClassLoader());
     }
 
+    /**
+     * Finds jetcd in {@code lib/jetcd} of the release archive, or in {@code systems/jetcd/target} of a clone by searching
+     * upwards from this class's own location.
+     */
     private static List<URL> jars() {
-        Path buildDirectory = buildDirectory();
+        Path location = codeLocation();
+        try {
+            Path bundled = location.resolveSibling("jetcd");
+            if (Files.isDirectory(bundled)) {
+                return jarsIn(bundled);
+            }
+            for (Path directory = location; directory != null; directory = directory.getParent()) {
+                Path target = directory.resolve("systems/jetcd/target");
+                if (Files.isDirectory(target.resolve("lib"))) {
+                    List<URL> jars = jarsIn(target.resolve("lib"));
+                    jars.add(0, target.resolve("classes").toUri().toURL());
+                    return jars;
+                }
+            }
+        } catch (IOException e) {
+            throw new EnvironmentException("the jars of jetcd 0.8.2 cannot be read (" + e + "); " + REPAIR, e);
+        }
+        throw new EnvironmentException("jetcd 0.8.2 is not installed next to " + location + "; " + REPAIR);
+    }
+
+    private static List<URL> jarsIn(Path directory) throws IOException {
         List<URL> jars = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(buildDirectory.resolve("lib"), "*.jar")) {
-            jars.add(buildDirectory.resolve("classes").toUri().toURL());
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
             for (Path file : files) {
                 jars.add(file.toUri().toURL());
             }
-        } catch (IOException e) {
-            throw new EnvironmentException(
-                    "jetcd 0.8.2 is not in " + buildDirectory + "; run mvn -Dquick package in the project directory",
-                    e);
         }
         return jars;
     }
 
-    /**
-     * Locates {@code systems/jetcd/target} by searching upwards from this class's own location under {@code harness}.
-     */
-    private static Path buildDirectory() {
+    private static Path codeLocation() {
         try {
-            Path codeLocation = Path.of(ReleasedJetcd.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-            Path directory = codeLocation;
-            while (directory.getParent() != null && !Files.isDirectory(directory.resolve("jetcd/target"))) {
-                directory = directory.getParent();
-            }
-            return directory.resolve("jetcd/target");
+            return Path.of(ReleasedJetcd.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the location of the harness classes is not a valid URI", e);
         }
