@@ -1,13 +1,14 @@
 package io.schism.harness.bench;
 
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
  */
 public final class Etcdctl {
     private static final Pattern THROUGHPUT = Pattern.compile("Throughput (?:is|too low:) (\\d+) writes/s");
-    private static final long TIMEOUT_SECONDS = 180;
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private Etcdctl() {}
 
@@ -47,20 +48,11 @@ public final class Etcdctl {
         ProcessBuilder builder =
                 new ProcessBuilder("etcdctl", "--endpoints=" + endpoints, "check", "perf", "--load=" + load);
         builder.environment().put("ETCDCTL_API", "3");
-        Process process;
         try {
-            process = builder.redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-        } catch (IOException missing) {
+            var unused =
+                    Subprocess.run(TIMEOUT, builder.redirectErrorStream(true).redirectOutput(output.toFile()));
+        } catch (IOException missingOrTimedOut) {
             return OptionalLong.empty();
-        }
-        try {
-            process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            process.destroyForcibly();
         }
         Matcher throughput = THROUGHPUT.matcher(Files.readString(output, StandardCharsets.UTF_8));
         return throughput.find() ? OptionalLong.of(Long.parseLong(throughput.group(1))) : OptionalLong.empty();

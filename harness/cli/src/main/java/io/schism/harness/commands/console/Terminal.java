@@ -1,11 +1,15 @@
 package io.schism.harness.commands.console;
 
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
+import java.time.Duration;
 
 /** The standard output streams and their terminal capabilities. */
 public enum Terminal {
     OUT("1"),
     ERR("2");
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final String descriptor;
 
@@ -28,13 +32,10 @@ public enum Terminal {
             return false;
         }
         try {
-            Process test =
-                    new ProcessBuilder("test", "-t", descriptor).inheritIO().start();
-            return test.waitFor() == 0;
-        } catch (IOException noSuchProgram) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return Subprocess.run(TIMEOUT, new ProcessBuilder("test", "-t", descriptor).inheritIO())
+                            .exitCode()
+                    == 0;
+        } catch (IOException unavailable) {
             return false;
         }
     }

@@ -1,12 +1,20 @@
 package io.schism.harness.environment.process;
 
+import io.schism.nemesis.DaemonThread;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +23,22 @@ import org.jspecify.annotations.Nullable;
  * which the kernel guarantees even if the harness dies from {@code kill -9}. Not thread-safe.
  */
 public final class LineProcess {
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
+
     private final Process process;
     private final Writer commands;
     private final BufferedReader responses;
+
+    /** Reads on another thread, because a read from a pipe has no timeout. The thread ends when it is idle. */
+    private final Executor reader = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> DaemonThread.of("schism-line-reader", task));
+
+    private boolean timedOut;
 
     /** Starts the process. */
     public LineProcess(ProcessBuilder builder) throws IOException {
@@ -31,9 +52,39 @@ public final class LineProcess {
         commands.flush();
     }
 
-    /** Waits for the next output line. Returns null once the process has exited. */
+    /**
+     * Waits up to a minute for the next output line. Returns null once the process has exited.
+     *
+     * @throws IOException if no line arrives in time. The process keeps running, because it may have cleanup to do, but
+     *     every later call fails too, so that a late response is never taken for the next one.
+     */
     public @Nullable String receive() throws IOException {
-        return responses.readLine();
+        return receive(RESPONSE_TIMEOUT);
+    }
+
+    @Nullable String receive(Duration timeout) throws IOException {
+        if (!timedOut) {
+            CompletableFuture<Optional<String>> line = CompletableFuture.supplyAsync(this::readLine, reader);
+            try {
+                return line.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .join()
+                        .orElse(null);
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof UncheckedIOException failure) {
+                    throw failure.getCause();
+                }
+                timedOut = true;
+            }
+        }
+        throw new IOException("process " + process.pid() + " did not respond within " + timeout.toSeconds() + " s");
+    }
+
+    private Optional<String> readLine() {
+        try {
+            return Optional.ofNullable(responses.readLine());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public long pid() {

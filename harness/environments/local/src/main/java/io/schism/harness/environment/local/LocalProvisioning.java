@@ -3,25 +3,25 @@ package io.schism.harness.environment.local;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
-import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.environment.process.Shell;
+import io.schism.harness.environment.process.Subprocess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Adds and removes local nodes, and modifies the data of stopped nodes. Thread-safe. */
 final class LocalProvisioning implements Provisioning {
-    private static final long COMMAND_TIMEOUT_SECONDS = 20;
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
 
     private final NodeConfigAllocator siteAllocator;
     private final Directories directories;
@@ -74,16 +74,16 @@ final class LocalProvisioning implements Provisioning {
     @Override
     public String run(Node node, Path file, Function<String, List<String>> command) {
         List<String> arguments = command.apply(file.toString());
+        ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
+        Shell.withoutProxies(builder.environment());
         try {
-            Path output = ScratchFiles.file("output", ".log");
-            try {
-                ProcessBuilder builder =
-                        new ProcessBuilder(arguments).redirectErrorStream(true).redirectOutput(output.toFile());
-                Shell.withoutProxies(builder.environment());
-                return awaitOutput(builder.start(), String.join(" ", arguments), output);
-            } finally {
-                Files.deleteIfExists(output);
+            Subprocess.Result result = Subprocess.run(COMMAND_TIMEOUT, builder);
+            String text = result.output().strip();
+            if (result.exitCode() != 0) {
+                throw new FaultException(String.join(" ", arguments) + " failed with status " + result.exitCode() + ": "
+                        + text.substring(text.lastIndexOf('\n') + 1));
             }
+            return text;
         } catch (IOException e) {
             throw new FaultException("cannot run " + arguments.get(0) + " for " + node + ": " + e.getMessage(), e);
         }
@@ -112,26 +112,6 @@ final class LocalProvisioning implements Provisioning {
             throw new FaultException(
                     "cannot replace the data of " + dead + " with the contents of " + subdirectory + ": " + e, e);
         }
-    }
-
-    private static String awaitOutput(Process process, String commandLine, Path output) throws IOException {
-        try {
-            process.getOutputStream().close();
-            if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new FaultException(commandLine + " did not exit within " + COMMAND_TIMEOUT_SECONDS + " s");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for " + commandLine, e);
-        } finally {
-            process.destroyForcibly();
-        }
-        String text = Files.readString(output).strip();
-        if (process.exitValue() != 0) {
-            throw new FaultException(commandLine + " failed with status " + process.exitValue() + ": "
-                    + text.substring(text.lastIndexOf('\n') + 1));
-        }
-        return text;
     }
 
     private void requireDead(Node node) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -156,7 +157,7 @@ final class PacketLoss implements AutoCloseable {
                 }
             }
             if (!installed) {
-                throw new FaultException("nftables did not install the packet loss rule; see ./schism doctor --all");
+                throw new FaultException("nftables did not install the packet loss rule; see schism doctor --all");
             }
         }
 
@@ -190,7 +191,10 @@ final class PacketLoss implements AutoCloseable {
         /** Removes the rule and waits until it is gone. Idempotent. */
         @Override
         public void close() {
-            var unused = owner.destroyForcibly().onExit().join();
+            var unused = owner.destroyForcibly()
+                    .onExit()
+                    .completeOnTimeout(owner, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
             rules.remove(mark, this);
         }
     }
