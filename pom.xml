@@ -683,6 +683,8 @@
                 <configuration>
                   <doclint>none</doclint>
                   <quiet>true</quiet>
+                  <!-- Use the class path: some libraries are not valid automatic modules. -->
+                  <legacyMode>true</legacyMode>
                   <detectOfflineLinks>false</detectOfflineLinks>
                 </configuration>
               </execution>
