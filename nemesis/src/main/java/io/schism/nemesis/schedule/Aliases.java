@@ -191,7 +191,8 @@ public final class Aliases {
 
     /** Returns the index of the subcommand in a command line, or the number of arguments if there is no subcommand. */
     public static int commandIndex(List<String> args) {
-        int index = !args.isEmpty() && args.get(0).equals("./schism") ? 1 : 0;
+        int index =
+                !args.isEmpty() && (args.get(0).equals("schism") || args.get(0).endsWith("/schism")) ? 1 : 0;
         while (index < args.size() && args.get(index).startsWith("-")) {
             index += resolve(Kind.OPTION, args.get(index)).equals("--plugin") ? 2 : 1;
         }

@@ -75,7 +75,7 @@ public final class CampaignReport {
     }
 
     static String command(CampaignRun run) {
-        return "./schism " + CommandLine.of(run.arguments());
+        return CommandLine.schism(run.arguments());
     }
 
     static String report(CampaignRun run) {

@@ -8,11 +8,11 @@ import java.util.stream.Collectors;
 /** Formats commands for a POSIX shell. */
 public final class CommandLine {
     /**
-     * Matches a {@code ./schism} command within prose: the subcommand, its options, and arguments that look like ids or
+     * Matches a {@code schism} command within prose: the subcommand, its options, and arguments that look like ids or
      * paths. The first ordinary word ends the match.
      */
     private static final Pattern EMBEDDED = Pattern.compile(
-            "\\./schism(?: --\\S+ \\S+)* [a-z]+(?: --[\\w-]+(?: [^-\\s]\\S*)?| [\\w.]*[-/\\d][\\w./-]*)*");
+            "\\bschism(?: --\\S+ \\S+)* [a-z]+(?: --[\\w-]+(?: [^-\\s]\\S*)?| [\\w.]*[-/\\d][\\w./-]*)*");
 
     /** The last digit of a number and the unit that follows it. */
     private static final String QUANTITY = "\\d (?:ns|µs|ms|s|min|h|%|[KMG]i?B|kB|bytes?)(?![\\w-])";
@@ -44,12 +44,12 @@ public final class CommandLine {
         return argument.matches("[A-Za-z0-9_@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 
-    /** Returns whether a line break before {@code index} would split a {@code ./schism} command or a quantity. */
+    /** Returns whether a line break before {@code index} would split a {@code schism} command or a quantity. */
     public static boolean isUnbreakable(String text, int index) {
         return UNBREAKABLE.matcher(text).results().anyMatch(found -> found.start() < index && index < found.end());
     }
 
-    /** Splits prose at spaces for wrapping, but never within a {@code ./schism} command or before a number's unit. */
+    /** Splits prose at spaces for wrapping, but never within a {@code schism} command or before a number's unit. */
     public static List<String> unbreakableParts(String text) {
         return PART.matcher(text).results().map(MatchResult::group).toList();
     }

@@ -75,7 +75,7 @@ public final class Report {
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
                         .toList(),
                 CommandLine.of(info.commandLine()),
-                "./schism check " + CommandLine.of(List.of(directory)) + budgetOption(run.result()));
+                CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()));
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("timelines", evidence.drawings());
         data.put("axis", Map.of("end", end(run), "marks", evidence.violationTimes()));

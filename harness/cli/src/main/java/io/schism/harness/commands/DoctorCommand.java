@@ -10,6 +10,7 @@ import io.schism.harness.environment.ssh.SshHosts;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.report.CommandLine;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -66,7 +67,10 @@ final class DoctorCommand extends Subcommand {
         } else {
             machine.forEach(finding -> out.print(line(finding)));
             String machines = hosts.isEmpty() ? "" : " --env ssh --hosts " + String.join(",", hosts);
-            out.println(all ? "" : "\nTo check every fault: ./schism doctor" + machines + " --all");
+            out.println(
+                    all
+                            ? ""
+                            : "\nTo check every fault: " + CommandLine.schism(List.of("doctor")) + machines + " --all");
         }
         out.flush();
         if (all) {

@@ -3,6 +3,7 @@ package io.schism.harness.commands;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.run.RunOptions;
+import io.schism.results.report.CommandLine;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "maelstrom",
         description = {
             "Test your own nodes using Maelstrom's command line, as in Gossip Glomers.",
-            "For example: ./schism maelstrom test -w echo --bin ./echo.py"
+            "For example: ${sys:schism.launcher:-./schism} maelstrom test -w echo --bin ./echo.py"
         },
         subcommands = {MaelstromCommand.Test.class, ServeCommand.class},
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
@@ -40,7 +41,7 @@ public final class MaelstromCommand extends Subcommand {
             description = {
                 "Start the nodes, run a workload, and check the history. Arguments after -- are passed to "
                         + "your program.",
-                "The options are Maelstrom's; ./schism test --system maelstrom supports more faults."
+                "The options are Maelstrom's; schism test --system maelstrom supports more faults."
             })
     static final class Test extends Subcommand {
         /** Default cluster size. */
@@ -188,7 +189,7 @@ public final class MaelstromCommand extends Subcommand {
 
         @Override
         public Integer call() {
-            List<String> command = new ArrayList<>(List.of("./schism"));
+            List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
             command.addAll(spec.root().commandLine().getParseResult().originalArgs());
             if (ignoredSshOption != null || ignoredJepsenFlag) {
                 err().println("schism: options for remote machines have no effect here");

@@ -5,6 +5,7 @@ import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
+import io.schism.results.report.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -48,7 +49,7 @@ final class TestCommand extends Subcommand {
             spec.commandLine().usage(spec.commandLine().getOut());
             return 0;
         }
-        List<String> command = new ArrayList<>(List.of("./schism"));
+        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         return new RunSeries(out(), err(), json, repeat)
                 .execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);

@@ -30,7 +30,7 @@ public final class BugPlans {
         try (InputStream found = BugPlans.class.getResourceAsStream(name + ".jsonl")) {
             if (found == null) {
                 throw new IllegalArgumentException("--plan " + plan
-                        + " does not exist; give a faults.jsonl, or a plan that ./schism bugs NAME --list shows");
+                        + " does not exist; give a faults.jsonl, or a plan that schism bugs NAME --list shows");
             }
             return Optional.of(new String(found.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

@@ -1,6 +1,7 @@
 package io.schism.harness.bugs;
 
 import io.schism.results.metrics.Proportion;
+import io.schism.results.report.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +145,7 @@ public record KnownBug(
 
     /** Returns the command line for a run with these arguments. */
     public String command(List<String> arguments) {
-        return "./schism "
+        return CommandLine.schism(List.of())
                 + example()
                         .map(directory -> "--plugin " + directory + "/target ")
                         .orElse("") + "test "
@@ -154,7 +155,7 @@ public record KnownBug(
     /** Describes the software required to reproduce the bug. */
     public String requirements() {
         if (example().isPresent()) {
-            return "an example plugin: build it as described in %s/README.md, then run ./schism --plugin %s/target bugs %s"
+            return "an example plugin: build it as described in %s/README.md, then run schism --plugin %s/target bugs %s"
                     .formatted(example().get(), example().get(), name);
         }
         if (!system().equals("etcd")) {

@@ -14,6 +14,7 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.results.report.CommandLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -196,7 +197,7 @@ public final class CheckCommand extends Subcommand {
     private record Task(CheckSource source, Optional<Checker> checker) {}
 
     private List<String> commandLine() {
-        List<String> command = new ArrayList<>(List.of("./schism"));
+        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
         command.addAll(spec.commandLine().getParseResult().originalArgs());
         return command;
     }

@@ -463,7 +463,7 @@ public final class Campaign {
     /** Searches for the smallest run that fails in the same way. */
     private void shrink(CampaignRun run, Duration share) {
         if (share.compareTo(MIN_SHRINK_TIME) < 0) {
-            progress.accept("not enough time left to shrink " + run.directory() + "; run ./schism shrink on it later");
+            progress.accept("not enough time left to shrink " + run.directory() + "; run schism shrink on it later");
             return;
         }
         try {

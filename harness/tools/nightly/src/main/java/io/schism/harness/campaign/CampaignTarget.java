@@ -177,7 +177,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
                 continue;
             }
             if (binaries.programs().isEmpty()) {
-                progress.accept("skipped " + system.name() + ": not installed; see ./schism doctor");
+                progress.accept("skipped " + system.name() + ": not installed; see schism doctor");
             }
             for (Optional<String> program : binaries.programs()) {
                 try {
@@ -313,6 +313,6 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
         Optional<String> excluded = fault.name().startsWith(CORRUPT_FILE_PREFIX)
                 ? Optional.of("systems are not expected to survive it")
                 : catalog.variant(label.fault(), label.variant()).onlyOnDemand();
-        return excluded.map(reason -> "only ./schism test injects it (" + reason + ")");
+        return excluded.map(reason -> "only schism test injects it (" + reason + ")");
     }
 }

@@ -45,7 +45,7 @@ public final class Shrink {
     private static final String STEPS = "steps.md";
 
     private static final String UNFINISHED =
-            "\nThe search did not finish, so a smaller run may exist. Run ./schism shrink to resume it.\n";
+            "\nThe search did not finish, so a smaller run may exist. Run schism shrink to resume it.\n";
     private static final String CONTROL_HINT = "Use --control KEY=VALUE to name a setting that avoids the bug.";
     /** The maximum number of runs used to estimate the initial failure rate. */
     private static final int INITIAL_TRIALS = 6;
@@ -193,7 +193,7 @@ public final class Shrink {
         String steps = reproduced
                 ? steps() + (complete ? "" : UNFINISHED)
                 : interrupted
-                        ? "The time budget ran out before the failure was reproduced. Run ./schism shrink to resume the search.\n"
+                        ? "The time budget ran out before the failure was reproduced. Run schism shrink to resume the search.\n"
                         : "The failure was not reproduced: the original plan failed in " + check.describeRate(original)
                                 + ".\n";
         if (!stopped) {
@@ -423,8 +423,8 @@ public final class Shrink {
                         Locale.ROOT,
                         "Each reduction was confirmed by repeated runs, with an error probability of %.0f %%.%n%n",
                         100 * FailureCheck.FALSE_ACCEPT_RATE))
-                .append("```\n./schism "
-                        + CommandLine.of(process.userArguments(smallest.arguments(directory.resolve("plan.jsonl"))))
+                .append("```\n"
+                        + CommandLine.schism(process.userArguments(smallest.arguments(directory.resolve("plan.jsonl"))))
                         + "\n```\n")
                 .toString();
     }

@@ -99,7 +99,7 @@ public final class DockerCleanup {
     private static EnvironmentException cleanupFailure(String reason, Throwable cause) {
         return new EnvironmentException(
                 "could not remove the run's containers, networks and volumes (" + reason
-                        + "); run ./schism clean once the container engine responds",
+                        + "); run schism clean once the container engine responds",
                 cause);
     }
 

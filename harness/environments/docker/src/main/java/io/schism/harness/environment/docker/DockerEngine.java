@@ -210,7 +210,7 @@ public final class DockerEngine {
             return Optional.empty();
         }
         return Optional.of("Testcontainers needs the Ryuk image " + image + ", which the engine does not have; set "
-                + RYUK_DISABLED + "=true (the default in ./schism), since Schism does its own cleanup");
+                + RYUK_DISABLED + "=true (the default of the schism command), since Schism does its own cleanup");
     }
 
     private static String ryukImage() {

@@ -118,7 +118,7 @@ final class SshMachines implements AutoCloseable {
                     + errors.entrySet().stream()
                             .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
                             .collect(Collectors.joining(", "))
-                    + "; a running host cleans itself up within 10 s. To be sure, run: ./schism clean --hosts "
+                    + "; a running host cleans itself up within 10 s. To be sure, run: schism clean --hosts "
                     + String.join(",", errors.keySet()));
         }
     }

@@ -101,7 +101,11 @@ final class ReleasedJetcd {
 
     private static Path codeLocation() {
         try {
-            return Path.of(ReleasedJetcd.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            return Path.of(ReleasedJetcd.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the location of the harness classes is not a valid URI", e);
         }

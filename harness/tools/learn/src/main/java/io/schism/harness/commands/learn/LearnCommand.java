@@ -11,6 +11,7 @@ import io.schism.harness.lessons.LessonCatalog;
 import io.schism.harness.lessons.Phrases;
 import io.schism.harness.lessons.Playthrough;
 import io.schism.harness.lessons.Scores;
+import io.schism.results.report.CommandLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -151,7 +152,10 @@ public final class LearnCommand extends Subcommand {
                     .append('\n');
         }
         return text.append('\n')
-                .append(phrases.format("list.foot", next.orElse(lessons.get(0)).number()))
+                .append(phrases.format(
+                        "list.foot",
+                        next.orElse(lessons.get(0)).number(),
+                        CommandLine.of(List.of(CommandLine.launcher()))))
                 .append('\n')
                 .toString();
     }

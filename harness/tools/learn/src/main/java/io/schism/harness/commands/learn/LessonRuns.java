@@ -43,7 +43,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
         List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
         Main.withConventions(new CommandLine(options)).parseArgs(arguments.toArray(new String[0]));
-        List<String> command = new ArrayList<>(List.of("./schism", "test"));
+        List<String> command = new ArrayList<>(List.of(io.schism.results.report.CommandLine.launcher(), "test"));
         command.addAll(arguments);
         RunConfiguration configuration = options.commandLine(command).build();
         LearnCommand.print(

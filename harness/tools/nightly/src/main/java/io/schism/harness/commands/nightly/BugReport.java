@@ -106,7 +106,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
                 return new Trial(exit, err.toString().strip(), "", seconds, OptionalLong.empty());
             }
             JsonOutput outcome = Json.read(out.toString(), JsonOutput.class)
-                    .orElseThrow(() -> new IllegalStateException("./schism test --json did not write JSON"));
+                    .orElseThrow(() -> new IllegalStateException("schism test --json did not write JSON"));
             Long at = outcome.firstViolationNanos();
             return new Trial(
                     exit,

@@ -52,9 +52,9 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "  ./schism tune --system etcd --rtt 20ms --pause 500ms",
-            "  ./schism tune --check heartbeat=100ms,election-timeout=1s --rtt 40ms --pause 500ms --max-outage 5s",
-            "  ./schism tune --check session-timeout=5s --pause 3s --budget 90s",
+            "  ${sys:schism.launcher:-./schism} tune --system etcd --rtt 20ms --pause 500ms",
+            "  ${sys:schism.launcher:-./schism} tune --check heartbeat=100ms,election-timeout=1s --rtt 40ms --pause 500ms --max-outage 5s",
+            "  ${sys:schism.launcher:-./schism} tune --check session-timeout=5s --pause 3s --budget 90s",
             "Exit codes: 0 valid setting, 1 invalid setting, 2 unknown. See docs/how-to/tune-timeouts.md."
         })
 @HelpPosition(50)
@@ -126,7 +126,7 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Other system settings, as for ./schism test. The client history is checked.")
+            description = "Other system settings, as for schism test. The client history is checked.")
     private Map<String, String> settings = Map.of();
 
     @Option(

@@ -106,7 +106,7 @@ public final class ControlGroupCleanup {
             kernel.remove(group);
             return true;
         } catch (IOException busy) {
-            errors.add("could not remove control group " + group + " (" + busy.getMessage() + "); run ./schism clean");
+            errors.add("could not remove control group " + group + " (" + busy.getMessage() + "); run schism clean");
             return false;
         }
     }

@@ -135,7 +135,7 @@ final class ControllerProbe {
         String cause = firstFailure == null ? "" : " (" + firstFailure.getMessage() + ")";
         return "cannot create the required control group under " + hierarchy.own() + cause + "; "
                 + (hierarchy.version() == 2
-                        ? "run as root, or use systemd-run --user --scope -p Delegate=yes ./schism …"
+                        ? "run as root, or use systemd-run --user --scope -p Delegate=yes schism …"
                         : "run as root, and in a container mount " + hierarchy.mount() + " read-write");
     }
 
@@ -147,6 +147,6 @@ final class ControllerProbe {
         return "the control group " + best + " does not enable the " + controller.id()
                 + " controller for its children; as root, run echo +" + controller.id() + " > "
                 + hierarchy.mount().resolve("cgroup.subtree_control")
-                + "; otherwise use systemd-run --user --scope -p Delegate=yes ./schism …";
+                + "; otherwise use systemd-run --user --scope -p Delegate=yes schism …";
     }
 }
