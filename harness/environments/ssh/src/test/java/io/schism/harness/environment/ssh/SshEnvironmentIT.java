@@ -137,7 +137,7 @@ final class SshEnvironmentIT {
 
     /**
      * Covers only the redirection of packets to an ifb device. Testing netem itself needs a kernel that has it; see
-     * {@code .ci/virtual-machines}.
+     * {@code scripts/virtual-machines}.
      */
     @Test
     void redirectsOnlyTrafficOfRunAndCleansUp() throws IOException, InterruptedException {
