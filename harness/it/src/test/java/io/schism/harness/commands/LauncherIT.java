@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ class LauncherIT {
                                 .collect(Collectors.joining(" ")));
         jar = Files.createDirectories(target.resolve("lib")).resolve("schism-cli.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        Files.writeString(home.resolve("pom.xml"), "<module>some-module</module>\n");
         Files.createFile(target.resolve(".built"));
     }
 
@@ -100,12 +103,106 @@ class LauncherIT {
         assertThat(result.output()).contains("is full", "SCHISM_JAVA_OPTS=-Xmx1g");
     }
 
+    @Test
+    void triesTheJvmOncePerSetOfOptionsAndNeverRemembersAFailure() throws Exception {
+        Map<String, String> good = Map.of("JAVA_HOME", recordingJdk(), "SCHISM_JAVA_OPTS", "-Xshare:auto");
+        Map<String, String> bad = Map.of("JAVA_HOME", recordingJdk(), "SCHISM_JAVA_OPTS", "-Xshare:auto -Xmx8gb");
+
+        assertThat(launch(good, "--version").exit()).isZero();
+        assertThat(launch(good, "--version").exit()).isZero();
+
+        assertThat(Files.readAllLines(home.resolve("starts")))
+                .hasSize(3)
+                .filteredOn(line -> line.contains("--dry-run"))
+                .hasSize(1);
+        assertThat(launch(bad, "--version").exit()).isEqualTo(ExitCode.USAGE.number());
+        assertThat(launch(bad, "--version").exit()).isEqualTo(ExitCode.USAGE.number());
+    }
+
+    @Test
+    void startsSilentlyAndDoesNotRetryWhenNoClassDataArchiveCanBeCreated() throws Exception {
+        for (int start = 0; start < 3; start++) {
+            ForkedJvm.Result result = launch(Map.of("JAVA_HOME", recordingJdk()), "--version");
+
+            assertThat(result.exit()).isZero();
+            assertThat(result.output()).hasLineCount(1).startsWith("schism ");
+        }
+        assertThat(Files.readAllLines(home.resolve("starts")))
+                .filteredOn(line -> line.contains("DumpLoadedClassList"))
+                .hasSize(1);
+    }
+
+    @Test
+    void runsFromAnArchiveThroughALinkWithoutACacheAndNamesItself() throws Exception {
+        Path archive = home.resolve("un packed");
+        Files.move(
+                home.resolve("schism"),
+                Files.createDirectories(archive.resolve("bin")).resolve("schism"));
+        Files.move(jar.getParent(), archive.resolve("lib"));
+        Path link = Files.createSymbolicLink(home.resolve("schism"), Path.of("un packed/bin/schism"));
+        Map<String, String> environment =
+                Map.of("XDG_CACHE_HOME", "/dev/null/cache", "PATH", home + ":" + System.getenv("PATH"));
+
+        ForkedJvm.Result result = launch(link, environment, "completion", "--help");
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(result.output()).startsWith("Usage:").contains("<(schism completion)");
+    }
+
+    @Test
+    void rebuildsOnlyWhenTheMainSourcesOfAModuleChange() throws Exception {
+        Path mvn = Files.writeString(home.resolve("mvn"), "#!/bin/sh\nexit 1\n");
+        assertThat(mvn.toFile().setExecutable(true)).isTrue();
+        Map<String, String> environment = Map.of("PATH", home + ":" + System.getenv("PATH"));
+
+        change("some-module/nested/src/test/java/A.java");
+        change("some-module/nested/target/pom.xml");
+        assertThat(launch(environment, "--version").exit()).isZero();
+
+        change("some-module/nested/src/main/java/target/A.java");
+        ForkedJvm.Result result = launch(environment, "--version");
+
+        assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(result.output()).contains("the build failed");
+    }
+
+    private void change(String file) throws IOException {
+        Path path = home.resolve(file);
+        Files.createDirectories(path.getParent());
+        Files.setLastModifiedTime(
+                Files.createFile(path), FileTime.from(Instant.now().plusSeconds(60)));
+    }
+
+    /** Returns a JDK that logs every start to {@code starts} and cannot create class-data archives. */
+    private String recordingJdk() throws IOException {
+        Path jdk = home.resolve("jdk");
+        if (!Files.exists(jdk)) {
+            Files.createFile(Files.createDirectories(jdk.resolve("lib")).resolve("modules"));
+            Path java = Files.writeString(
+                    Files.createDirectories(jdk.resolve("bin")).resolve("java"),
+                    """
+                    #!/bin/sh
+                    echo "$*" >>'%s/starts'
+                    case $* in *DumpLoadedClassList*) echo a warning; exit 1 ;; esac
+                    exec '%s/bin/java' "$@"
+                    """.formatted(home, System.getProperty("java.home")));
+            assertThat(java.toFile().setExecutable(true)).isTrue();
+        }
+        return jdk.toString();
+    }
+
     private ForkedJvm.Result launch(Map<String, String> environment, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(home.resolve("schism").toString()));
+        return launch(home.resolve("schism"), environment, arguments);
+    }
+
+    private ForkedJvm.Result launch(Path script, Map<String, String> environment, String... arguments)
+            throws Exception {
+        List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder launcher = new ProcessBuilder(command);
         launcher.environment().remove("SCHISM_JAVA_OPTS");
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        launcher.environment().put("XDG_CACHE_HOME", home.resolve("cache").toString());
         launcher.environment().putAll(environment);
         return ForkedJvm.Result.of(launcher);
     }

@@ -1,0 +1,59 @@
+name: CI
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  verify:
+    name: Unit tests on JDK ${{ matrix.java }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        java: ["17", "25"]
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
+      - run: mvn -B --no-transfer-progress verify
+
+  integration:
+    name: Integration tests
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "17", cache: maven}
+      - name: Install etcd
+        run: |
+          sudo apt-get update -q
+          sudo apt-get install -y -q --no-install-recommends etcd-server etcd-client
+          ./schism fetch etcd 3.5 3.6 3.7
+      - run: mvn -B --no-transfer-progress -Pit -Dquick -DskipUnitTests verify
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: failsafe-reports
+          path: "**/target/failsafe-reports"
+
+  package:
+    name: Archive, image and examples
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "17", cache: maven}
+      - run: .ci/outside
+      - run: .ci/image

@@ -1,0 +1,26 @@
+# Packages the release archive, so build that first:
+#
+#   mvn -Prelease -Dquick -Dmaven.test.skip=true package
+#   docker build -t schism .
+#   docker run --rm --init -v schism-runs:/work schism test
+#
+# The base image needs Java 17 or newer, Bash, coreutils and sed.
+ARG BASE_IMAGE=eclipse-temurin:25-jdk
+FROM ${BASE_IMAGE}
+
+ARG VERSION=0.1.0
+ADD harness/distribution/target/schism-${VERSION}.tar.gz /opt/
+RUN echo 'schism:x:10001:10001::/home/schism:/bin/sh' >>/etc/passwd \
+    && echo 'schism:x:10001:' >>/etc/group \
+    && mkdir -p /home/schism /work /usr/local/bin \
+    && chown 10001:10001 /home/schism /work \
+    && ln -s "/opt/schism-${VERSION}/bin/schism" /usr/local/bin/schism
+
+USER 10001:10001
+ENV HOME=/home/schism LANG=C.UTF-8
+WORKDIR /work
+# The second start creates the class-data archive, so that containers start quickly.
+RUN schism --version && schism --version
+
+ENTRYPOINT ["schism"]
+CMD ["--help"]
