@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class BudgetMeter {
     private static final int WORK_PER_DEADLINE_CHECK = 1 << 16;
 
-    private final long deadline;
+    private long deadline;
+    private long pausedAt;
     private final String timeoutMessage;
     private final long allowedBytes;
     private final AtomicLong bytes = new AtomicLong();
@@ -56,6 +57,16 @@ public final class BudgetMeter {
      */
     public BudgetMeter withSteps(long allowedSteps) {
         return new BudgetMeter(deadline, timeoutMessage, allowedBytes, allowedSteps);
+    }
+
+    /** Stops the clock until {@link #resume}. For incremental checks, which must not share the meter meanwhile. */
+    public void pause() {
+        pausedAt = System.nanoTime();
+    }
+
+    /** Restarts the clock after {@link #pause}. */
+    public void resume() {
+        deadline += System.nanoTime() - pausedAt;
     }
 
     /**

@@ -1,5 +1,10 @@
 package io.schism.checkers.history;
 
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Reads operations again after an incremental check has consumed them, usually from disk. Thread-safe. */
@@ -15,6 +20,31 @@ public interface HistoryArchive {
      * @throws java.io.UncheckedIOException if the history cannot be read
      */
     void read(long from, long to, Consumer<Operation> consumer);
+
+    /** Returns the operations with the given indexes, by index. Those that have been deleted are missing. */
+    default Map<Long, Operation> operations(Collection<Long> indexes) {
+        // Reading through a short gap is cheaper than starting another read.
+        long maxGap = 10_000;
+        NavigableSet<Long> wanted = new TreeSet<>(indexes);
+        Map<Long, Operation> found = new HashMap<>();
+        Long from = wanted.ceiling(Long.MIN_VALUE);
+        while (from != null) {
+            long last = from;
+            for (long index : wanted.tailSet(from)) {
+                if (index - last > maxGap) {
+                    break;
+                }
+                last = index;
+            }
+            read(from, last + 1, operation -> {
+                if (wanted.contains(operation.index())) {
+                    found.put(operation.index(), operation);
+                }
+            });
+            from = wanted.higher(last);
+        }
+        return found;
+    }
 
     /** Returns an archive of a history that is held in memory. */
     static HistoryArchive of(History history) {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>no two writes share a revision, no write appears at a second revision, and no failed write appears at all.
  * </ul>
  *
- * <p>Not thread-safe.
+ * <p>These rules need the whole history, which is read from the archive at the end. Not thread-safe.
  */
 final class GapCheck {
     private static final int WORK_PER_STEP = 16;
@@ -387,16 +387,23 @@ final class GapCheck {
         details.put("revision", step.revision());
         details.put("key", change.key());
         details.put("failing", response.index());
+        Map<Integer, Set<Long>> shown = new TreeMap<>();
+        shown.computeIfAbsent(step.index(), each -> new HashSet<>())
+                .add(entry == null ? change.revision() : entry.modRevision());
+        shown.computeIfAbsent(change.source(), each -> new HashSet<>()).add(change.revision());
+        List<Operation> witnesses = new ArrayList<>();
+        shown.forEach((completion, revisions) -> {
+            Operation invocation = history.get(history.pairOf(completion));
+            witnesses.add(invocation);
+            witnesses.add(Witnesses.excerpt(invocation, history.get(completion), revisions));
+        });
         findings.add(
                 title,
                 anomaly + ": " + describe(response) + " returned " + observation + Witnesses.time(response) + ", but "
                         + describe(source) + evidenceClause
                         + (source.type() == Operation.Type.OK && change.entry() == null ? ", acknowledged" : "")
                         + Witnesses.time(source),
-                new Witnesses(history)
-                        .call(step.index(), entry == null ? change.revision() : entry.modRevision())
-                        .call(change.source(), change.revision())
-                        .operations(),
+                witnesses,
                 details);
     }
 

@@ -1,69 +1,135 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A violation that is reported at the end of the check, when the request behind every change is known. The {@code with}
+ * A violation that is reported at the end of the check, when its operations are read from the archive. The {@code with}
  * methods select what its evidence will show. Not thread-safe.
  */
 final class PendingViolation {
+    /** The order of the report. Ties keep the order of detection. */
+    static final Comparator<PendingViolation> ORDER = Comparator.comparing(PendingViolation::stage)
+            .thenComparingLong(violation -> violation.position)
+            .thenComparing(violation -> violation.secondary);
+
     /** The maximum number of keys whose state the evidence shows. */
     private static final int MAX_KEYS = 32;
 
+    /** The kinds of rules, in the order of the report: a defect of the log comes before what follows from it. */
+    enum Stage {
+        DELIVERY,
+        DIVERGENCE,
+        CONTINUITY,
+        FILTERED_WATCH,
+        RESPONSE,
+        /** Released etcd versions expire leases early. That comes last, so that it cannot hide another violation. */
+        EARLY_EXPIRY
+    }
+
+    private final Stage stage;
+    private final long position;
     private final String title;
-    private final int index;
     private final String message;
-    private final @Nullable String key;
-    private final long revision;
-    private final List<Integer> calls = new ArrayList<>();
-    private final List<Long> revisions = new ArrayList<>();
+    private final Map<String, @Nullable Object> details = new LinkedHashMap<>();
+    private final Witnesses witnesses = new Witnesses();
+    private final List<Revision> revisions = new ArrayList<>();
     private final List<KeyRange> ranges = new ArrayList<>();
-    private final Map<Integer, Long> responses = new LinkedHashMap<>();
-    private long lease;
+    private boolean secondary;
+    private @Nullable String key;
+    private boolean keyOnlyIfChanged;
+    private long revision;
+    private boolean captured;
 
     /**
-     * Creates a violation.
+     * Creates a violation without evidence.
      *
-     * @param index the index of the offending response in the history
+     * @param position the history index or revision that orders the violations of a stage
+     */
+    PendingViolation(Stage stage, long position, String title, String message) {
+        this.stage = stage;
+        this.position = position;
+        this.title = title;
+        this.message = message;
+    }
+
+    /**
+     * Creates a violation of a response.
+     *
      * @param key the key whose changes before and after the revision are shown, or null
      */
-    PendingViolation(String title, int index, String message, @Nullable String key, long revision) {
-        this.title = title;
-        this.index = index;
-        this.message = message;
-        this.key = key;
-        this.revision = revision;
+    static PendingViolation of(String title, Call call, String message, @Nullable String key, long revision) {
+        Stage stage = title.equals(LeaseCheck.EXPIRED_EARLY) ? Stage.EARLY_EXPIRY : Stage.RESPONSE;
+        PendingViolation violation =
+                new PendingViolation(stage, call.completion().index(), title, message);
+        violation.key = key;
+        violation.revision = revision;
+        return violation
+                .withDetail("revision", revision)
+                .withDetail("failing", call.completion().index())
+                .withCall(call);
+    }
+
+    /** Creates a violation of a change in the log, whose offending response is the one that delivered it. */
+    static PendingViolation ofChange(String title, Revision revision, String message, Entry change) {
+        return of(title, revision.delivery(), message, change.key(), revision.number() - 1)
+                .withRevision(revision)
+                .secondary();
+    }
+
+    Stage stage() {
+        return stage;
     }
 
     String title() {
         return title;
     }
 
-    int index() {
-        return index;
+    String message() {
+        return message;
     }
 
-    /** Adds the calls at these history indexes to the evidence. */
-    PendingViolation withCalls(List<Integer> indexes) {
-        calls.addAll(indexes);
+    Map<String, @Nullable Object> details() {
+        return details;
+    }
+
+    /** Reports this violation after the others of the same response. */
+    PendingViolation secondary() {
+        secondary = true;
         return this;
     }
 
-    /** Adds the response at history index {@code completion} to the evidence, to show the revision that it returned. */
-    PendingViolation withResponse(int completion, long returnedRevision) {
-        responses.put(completion, returnedRevision);
+    PendingViolation withDetail(String name, Object value) {
+        details.put(name, value);
+        return this;
+    }
+
+    PendingViolation withCall(Call call) {
+        witnesses.call(call);
+        return this;
+    }
+
+    /** Adds a response to the evidence, to show the revision that it returned or delivered. */
+    PendingViolation withResponse(Call call, long shownRevision) {
+        witnesses.call(call, shownRevision);
+        return this;
+    }
+
+    /** Adds a watch response to the evidence, with all its events. */
+    PendingViolation withWholeResponse(Call poll) {
+        witnesses.whole(poll);
         return this;
     }
 
     /** Adds the events of this revision, and the request that caused them, to the evidence. */
-    PendingViolation withRevision(long shown) {
-        revisions.add(shown);
+    PendingViolation withRevision(@Nullable Revision shown) {
+        if (shown != null) {
+            revisions.add(shown);
+        }
         return this;
     }
 
@@ -73,46 +139,44 @@ final class PendingViolation {
         return this;
     }
 
-    /** Adds the grant, the last keep-alive and the revocation of this lease to the evidence. */
-    PendingViolation withLease(long id) {
-        lease = id;
+    /** Shows the key only if it changed after the revision, which is the change that a stale read missed. */
+    PendingViolation withKeyOnlyIfChanged() {
+        keyOnlyIfChanged = true;
         return this;
     }
 
-    void report(History history, ChangeLog log, ChangeSources sources, LeaseTimes leases, ViolationCollector findings) {
-        Witnesses witnesses = new Witnesses(history).call(index);
+    /** Adds the calls that concern a lease to the evidence. */
+    PendingViolation withLease(long id, List<Call> calls) {
         calls.forEach(witnesses::call);
-        responses.forEach(witnesses::call);
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("revision", revision);
-        details.put("failing", history.get(index).index());
-        List<Long> shown = new ArrayList<>(revisions);
-        if (key != null) {
-            details.put("key", key);
-            Entry last = log.lastChange(key, revision);
-            Entry next = log.nextChange(key, revision);
-            if (last != null) {
-                shown.add(last.modRevision());
-            }
-            if (next != null) {
-                shown.add(next.modRevision());
-            }
+        return withDetail("lease", id);
+    }
+
+    /** Takes what the evidence needs from the log if that would be lost by raising the floor to the given revision. */
+    void capture(ChangeLog log, long newFloor) {
+        if (captured || revision >= newFloor) {
+            return;
         }
-        for (long each : shown) {
-            int writer = sources.writerOf(each);
-            if (writer >= 0) {
-                witnesses.call(writer);
-            }
-            witnesses.call(log.deliveredAt(each), each);
+        captured = true;
+        if (key != null && (!keyOnlyIfChanged || log.nextChange(key, revision) != null)) {
+            details.put("key", key);
+            withRevision(log.lastChange(key, revision));
+            withRevision(log.nextChange(key, revision));
         }
         ranges.stream()
-                .flatMap(range -> log.lastChanges(range, revision).stream())
+                .flatMap(range -> log.lastChanges(range, revision))
                 .limit(MAX_KEYS)
-                .forEach(change -> witnesses.call(log.deliveredAt(change.modRevision()), change.modRevision()));
-        if (lease != 0) {
-            details.put("lease", lease);
-            leases.witnesses(lease, index).forEach(witnesses::call);
+                .forEach(change -> witnesses.call(change.delivery(), change.number()));
+    }
+
+    /** Returns the calls to show. Call at the end, when the writer of every revision is known. */
+    Witnesses witnesses() {
+        for (Revision each : revisions) {
+            Call writer = each.writer();
+            if (writer != null) {
+                witnesses.call(writer);
+            }
+            witnesses.call(each.delivery(), each.number());
         }
-        findings.add(title, message, witnesses.operations(), details);
+        return witnesses;
     }
 }

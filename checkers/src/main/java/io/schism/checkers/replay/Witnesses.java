@@ -1,7 +1,6 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.Formats;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayList;
@@ -10,8 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The operations that let a reader verify one violation by hand. Every call is shown with its request and its
@@ -19,44 +17,64 @@ import java.util.TreeMap;
  * {@code omitted} counts the other events. Not thread-safe.
  */
 final class Witnesses {
-    private final History history;
+    /** Maps each call to show to the revisions whose watch events are shown with it. */
+    private final Map<Call, Set<Long>> shown = new LinkedHashMap<>();
 
-    /** Maps the history index of each operation to show to the revisions whose watch events are shown with it. */
-    private final SortedMap<Integer, Set<Long>> shown = new TreeMap<>();
+    private final Set<Call> whole = new HashSet<>();
 
-    Witnesses(History history) {
-        this.history = history;
+    /** Adds a call. */
+    void call(Call call) {
+        shown.computeIfAbsent(call, each -> new HashSet<>());
     }
 
-    /** Adds the call that has its invocation or completion at this index. */
-    Witnesses call(int index) {
-        shown.computeIfAbsent(index, each -> new HashSet<>());
-        if (history.pairOf(index) != History.NONE) {
-            shown.computeIfAbsent(history.pairOf(index), each -> new HashSet<>());
-        }
-        return this;
+    /** Adds a call. If it is a watch poll, the events of this revision are kept. */
+    void call(Call call, long revision) {
+        shown.computeIfAbsent(call, each -> new HashSet<>()).add(revision);
     }
 
-    /** Adds the call that completed at this index. If it is a watch response, the events of this revision are kept. */
-    Witnesses call(int completion, long revision) {
-        shown.computeIfAbsent(completion, each -> new HashSet<>()).add(revision);
-        return call(completion);
+    /** Adds a watch poll with all its events. */
+    void whole(Call poll) {
+        call(poll);
+        whole.add(poll);
     }
 
-    /** Returns the operations in history order. */
-    List<Operation> operations() {
+    /** Returns the history indexes of the operations to show. */
+    Stream<Long> indexes() {
+        return shown.keySet().stream()
+                .flatMap(call -> call.completed()
+                        ? Stream.of(call.invocation().index(), call.completion().index())
+                        : Stream.of(call.invocation().index()));
+    }
+
+    /**
+     * Returns the operations to show. An operation that the archive no longer has is shown without its response.
+     *
+     * @param archived the operations at {@link #indexes}
+     */
+    List<Operation> operations(Map<Long, Operation> archived) {
         List<Operation> operations = new ArrayList<>();
-        shown.forEach((index, revisions) -> operations.add(excerpt(index, revisions)));
+        shown.forEach((call, revisions) -> {
+            Operation invocation = archived.getOrDefault(
+                    call.invocation().index(),
+                    call.invocation().withKeyAndValue(null, call.request().json()));
+            operations.add(invocation);
+            if (call.completed()) {
+                Operation completion = archived.get(call.completion().index());
+                operations.add(
+                        completion == null
+                                ? call.completion()
+                                : whole.contains(call) ? completion : excerpt(invocation, completion, revisions));
+            }
+        });
         return operations;
     }
 
-    private Operation excerpt(int index, Set<Long> revisions) {
-        Operation operation = history.get(index);
+    /** Returns a completion. If it is a watch response, only the events of the given revisions are kept. */
+    static Operation excerpt(Operation invocation, Operation operation, Set<Long> revisions) {
         if (operation.type() != Operation.Type.OK || !operation.f().equals("changes")) {
             return operation;
         }
-        StoreRequest request = StoreRequest.of(
-                operation.f(), history.get(history.pairOf(index)).value());
+        StoreRequest request = StoreRequest.of(operation.f(), invocation.value());
         WatchResponse response = (WatchResponse) StoreResponse.of(request, operation.value());
         List<Entry> kept = response.changes().stream()
                 .filter(event -> revisions.contains(event.modRevision()))
@@ -75,11 +93,6 @@ final class Witnesses {
     /** Returns {@code " at 4.124 s"}, or nothing if the operation has no timestamp. */
     static String time(Operation operation) {
         return Formats.at(operation.time());
-    }
-
-    /** Returns the request of an invocation and where it was sent: {@code put k=v on n1}. */
-    static String request(Operation invocation) {
-        return StoreRequest.of(invocation.f(), invocation.value()) + " " + invocation.origin();
     }
 
     /** Returns the sender of a watch response: {@code n1}, or {@code the watch of process 3} if the node is unknown. */

@@ -225,6 +225,10 @@ class ReplayTest {
             this.history = history;
         }
 
+        History parsed() {
+            return Lines.history(history);
+        }
+
         /**
          * Returns a history in which two candidates win the same election, followed by the operations in {@code after}.
          * The first winner's key is never deleted.

@@ -1,0 +1,10 @@
+package io.schism.checkers.replay;
+
+/** Thrown when a check needs something that has left the {@link Window}. The message says what it is. */
+final class OutsideWindowException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    OutsideWindowException(String message) {
+        super(message, null, false, false);
+    }
+}

@@ -1,0 +1,442 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Formats;
+import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.PendingViolation.Stage;
+import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.KeepAlive;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over a history with a fixed {@link Window}. Each revision goes through four steps:
+ *
+ * <ol>
+ *   <li>Watches deliver it to the {@link ChangeLog}.
+ *   <li>After the voting time it is replayed, and the responses that waited for it are checked.
+ *   <li>When the writes that were in flight have completed, {@link ChangeSources} attributes it to a request.
+ *   <li>It leaves the window, together with the requests, leases and lock keys of its time.
+ * </ol>
+ *
+ * <p>Every step is driven by the operations and their timestamps, so the result is deterministic. Not thread-safe.
+ */
+final class Pass {
+    private static final int WORK_PER_OPERATION = 32;
+    private static final int MAX_PRUNE_INTERVAL = 4096;
+
+    // Estimated heap sizes.
+    private static final long BYTES_PER_LOG_ITEM = 300;
+    private static final long BYTES_PER_RESPONSE = 1500;
+    private static final long BYTES_PER_OPERATION = 2000;
+
+    private final Window window;
+    private final BudgetMeter meter;
+    private final HistoryArchive archive;
+    private final Violations violations;
+    private final ChangeLog log;
+    private final Writes writes;
+    private final LeaseCheck leases;
+    private final ChangeSources sources;
+    private final WatchCheck watches;
+    private final ResponseCheck responses;
+    private final WatchProgress watchProgress = new WatchProgress();
+
+    private final Map<Integer, Call> pending = new HashMap<>();
+    private final Queue<Waiting> waiting =
+            new PriorityQueue<>(Comparator.comparingLong(Waiting::revision).thenComparingLong(Waiting::index));
+
+    /**
+     * Maps each process whose watch has delivered an event to the poll that would continue that watch. Any other poll
+     * by the process counts as a new watch.
+     */
+    private final Map<Integer, Changes> continuations = new HashMap<>();
+
+    /** The highest revision observed so far, and the call that returned it. */
+    private long known;
+
+    private @Nullable Call knownFrom;
+    /** The highest revision of any compaction requested so far. */
+    private long compacted;
+
+    private long operations;
+    private long index = -1;
+    private long now = -1;
+    private long lastReplayTime = -1;
+    /** The last revision that was replayed at least the window's time ago. */
+    private long aged;
+
+    private long checked;
+    private long beyondLog;
+    private final Map<String, Long> requests = new TreeMap<>();
+    private long allocated;
+    /** Whether this pass has given up on the log, because too many responses were waiting for it. */
+    private boolean stalled;
+
+    private @Nullable String budgetError;
+
+    /**
+     * A check that waits until the log has reached a revision.
+     *
+     * @param watch whether it checks a watch, of which a part can be checked even if the log ends earlier
+     */
+    private record Waiting(long revision, long index, boolean watch, Runnable check) {}
+
+    Pass(Window window, Budget budget, BudgetMeter meter, HistoryArchive archive) {
+        this.window = window;
+        this.meter = meter;
+        this.archive = archive;
+        this.violations = new Violations(Replay.NAME, budget);
+        this.log = new ChangeLog(violations);
+        this.writes = new Writes(window);
+        this.leases = new LeaseCheck(log, violations);
+        this.responses = new ResponseCheck(log, writes, leases, violations);
+        this.sources = new ChangeSources(log, writes, leases, violations, meter);
+        this.watches = new WatchCheck(log, violations);
+    }
+
+    void accept(Operation operation) {
+        operations++;
+        index = operation.index();
+        now = Math.max(now, operation.time());
+        if (budgetError != null) {
+            return;
+        }
+        try {
+            meter.work(WORK_PER_OPERATION);
+            if (!operation.ofClient()) {
+                leases.fault(operation);
+            } else if (operation.type() == Operation.Type.INVOKE) {
+                invoked(operation);
+            } else {
+                completed(operation);
+            }
+            if (!stalled) {
+                advance(false);
+                if (operations % Math.min(MAX_PRUNE_INTERVAL, window.revisions() / 4 + 1) == 0) {
+                    prune();
+                }
+            }
+        } catch (BudgetExceededException e) {
+            budgetError = e.getMessage();
+            waiting.clear();
+        }
+    }
+
+    boolean violated() {
+        return violations.violated();
+    }
+
+    /** Returns the limit that this pass has exceeded, after which it ignores further operations, or null. */
+    @Nullable String budgetError() {
+        return budgetError;
+    }
+
+    long operations() {
+        return operations;
+    }
+
+    long endIndex() {
+        return index + 1;
+    }
+
+    /** Returns whether the finished pass is inconclusive only because its window was too small. */
+    boolean needsLargerWindow() {
+        return violations.missed() != null && !violations.violated() && budgetError == null;
+    }
+
+    private long retainedBytes() {
+        return log.size() * BYTES_PER_LOG_ITEM
+                + (waiting.size() + pending.size()) * BYTES_PER_RESPONSE
+                + writes.bytes()
+                + leases.bytes();
+    }
+
+    /** Returns this pass's share of the memory budget. */
+    void release() {
+        meter.allocate(-allocated);
+        allocated = 0;
+    }
+
+    private void account(long extraBytes) {
+        long delta = retainedBytes() + extraBytes - allocated;
+        allocated += delta;
+        meter.allocate(delta);
+    }
+
+    // ---- consuming operations
+
+    private void invoked(Operation invocation) {
+        Call call = new Call(invocation, known, knownFrom);
+        pending.put(invocation.process(), call);
+        requests.merge(invocation.f(), 1L, Long::sum);
+        if (invocation.f().equals("changes")) {
+            recordWatchTarget(invocation);
+        }
+        if (!call.wellFormed() || stalled) {
+            return;
+        }
+        if (call.request() instanceof Compact compact) {
+            compacted = Math.max(compacted, compact.at());
+        }
+        writes.invoked(call);
+        leases.invoked(call);
+    }
+
+    private void recordWatchTarget(Operation invocation) {
+        try {
+            Fields fields = Fields.of(invocation.value());
+            long until = fields.number("until", 0);
+            if (until > 0) {
+                watchProgress.require(fields.number("node", 0), until);
+            }
+        } catch (IllegalArgumentException e) {
+            violations.malformed(invocation, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void completed(Operation completion) {
+        Call call = pending.remove(completion.process());
+        if (call == null) {
+            return; // The archive has lost the invocation.
+        }
+        boolean overdue = call.indeterminate();
+        StoreResponse response = completion.type() == Operation.Type.OK ? parse(call, completion) : null;
+        call.complete(completion, response == null ? 0 : response.revision());
+        if (response == null && completion.type() == Operation.Type.OK) {
+            call.markIndeterminate();
+        }
+        if (overdue && !call.indeterminate()) {
+            violations.miss("the outcome of " + call);
+        }
+        if (call.wellFormed() && !stalled) {
+            writes.completed(call, response);
+            leases.completed(call, response);
+        }
+        if (response == null) {
+            continuations.remove(completion.process());
+        } else if (call.request() instanceof Changes watch) {
+            delivered(call, watch, (WatchResponse) response);
+        } else if (!(call.request() instanceof KeepAlive)) {
+            // The revision of a keep-alive comes from the node's local state and may be stale.
+            responses.checkRealTimeOrder(call, response);
+            await(ResponseCheck.lastRevisionNeeded(call.request(), response), false, () -> {
+                checked++;
+                responses.check(call, response);
+            });
+            observe(response.revision(), call);
+        }
+        if (response != null && !overdue) {
+            call.unlink();
+        }
+    }
+
+    private @Nullable StoreResponse parse(Call call, Operation completion) {
+        try {
+            StoreResponse response = StoreResponse.of(call.request(), completion.value());
+            if (!response.changed() || response.revision() != 0) {
+                return response;
+            }
+            violations.malformed(completion, "a write response needs its revision, such as {\"at\": 5}");
+        } catch (IllegalArgumentException e) {
+            violations.malformed(completion, String.valueOf(e.getMessage()));
+        }
+        return null;
+    }
+
+    private void delivered(Call poll, Changes watch, WatchResponse response) {
+        if (watch.until() > 0) {
+            watchProgress.advance(watch.node(), response.revision());
+        }
+        List<Entry> changes = response.changes();
+        WatchOptions watched = watch.watched();
+        long last = WatchCheck.lastRevision(response);
+        if (watched == null) {
+            long from = Math.max(1, watch.from());
+            if (watches.ordered(poll, from, response, Stage.DELIVERY) && !stalled) {
+                if (last - from > MAX_PRUNE_INTERVAL) {
+                    account((last - from) * BYTES_PER_LOG_ITEM);
+                }
+                run(() -> log.add(poll, from, response));
+            }
+        } else {
+            int process = poll.completion().process();
+            boolean opening = !watch.equals(continuations.remove(process));
+            if (!opening || !changes.isEmpty()) {
+                continuations.put(process, new Changes(response.revision() + 1, watched));
+            }
+            long compactedNow = compacted;
+            if (watches.ordered(poll, watch.from(), response, Stage.FILTERED_WATCH)) {
+                await(
+                        last,
+                        true,
+                        () -> watches.checkFiltered(poll, watch.from(), watched, response, compactedNow, opening));
+            }
+        }
+        observe(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modRevision(), poll);
+    }
+
+    private void observe(long revision, Call call) {
+        if (revision > known) {
+            known = revision;
+            knownFrom = call;
+        }
+    }
+
+    private void await(long revision, boolean watch, Runnable check) {
+        if (!stalled) {
+            waiting.add(new Waiting(revision, index, watch, check));
+        }
+    }
+
+    private void run(Runnable check) {
+        try {
+            check.run();
+        } catch (OutsideWindowException e) {
+            violations.miss(String.valueOf(e.getMessage()));
+        }
+    }
+
+    // ---- moving the window
+
+    /** Replays, checks and attributes as much as possible; at the end of the history, without waiting for anything. */
+    private void advance(boolean ended) {
+        for (Revision next = log.next(); next != null && (ended || votingEnded(next)); next = log.next()) {
+            meter.work(1);
+            log.replay(next, index, now);
+            leases.replayed(next);
+            lastReplayTime = now;
+        }
+        while (!waiting.isEmpty() && waiting.element().revision() <= log.end()) {
+            meter.work(WORK_PER_OPERATION);
+            run(waiting.remove().check());
+        }
+        sources.attribute(ended ? Long.MAX_VALUE : now);
+        responses.checkCampaigns(sources);
+    }
+
+    private boolean votingEnded(Revision revision) {
+        Operation delivery = revision.delivery().completion();
+        return index - delivery.index() >= window.revisions()
+                || (delivery.time() >= 0
+                        && now - delivery.time() >= window.votingTime().toNanos());
+    }
+
+    private void prune() {
+        while (aged < log.end() && window.elapsed(log.at(aged + 1).replayedTime(), now)) {
+            aged++;
+        }
+        long target = aged - window.revisions();
+        if (target > sources.attributed()) {
+            writes.giveUpOnCallsBefore(log.at(target).replayedIndex());
+            advance(false);
+        }
+        long floor = Math.min(target, sources.attributed());
+        if (floor > log.floor()) {
+            long horizon = log.at(floor).replayedIndex();
+            violations.capture(log, floor);
+            leases.capture(floor);
+            log.forget(floor);
+            leases.forget(horizon);
+            writes.forget(horizon, log);
+        }
+        writes.forgetExcess(now);
+        leases.forgetExtensions(log.firstDeliveryAfter(sources.attributed(), now));
+        if (waiting.size() > 2 * window.revisions() && log.next() == null && window.elapsed(lastReplayTime, now)) {
+            violations.miss("the responses that waited for revision " + (log.end() + 1));
+            stalled = true;
+            waiting.clear();
+        }
+        account(0);
+    }
+
+    // ---- the end of the history
+
+    CheckResult finish() {
+        try {
+            if (budgetError == null && !stalled) {
+                writes.giveUpOnCallsBefore(Long.MAX_VALUE);
+                advance(true);
+                for (Waiting rest : waiting) {
+                    if (rest.watch()) {
+                        run(rest.check());
+                    } else {
+                        beyondLog++;
+                    }
+                }
+                waiting.clear();
+                sources.checkEarlyExpiries();
+                leases.checkOverdue(now);
+            }
+        } catch (BudgetExceededException e) {
+            budgetError = e.getMessage();
+        }
+        log.reportDisputes();
+        sources.reportOrphans(archive, endIndex());
+        leases.reportRepeatedGrants(archive, endIndex());
+        return result(violations.report(log, archive, this::checkGap));
+    }
+
+    private void checkGap(ViolationCollector collector) {
+        if (beyondLog == 0 || budgetError != null || needsLargerWindow()) {
+            return;
+        }
+        try {
+            account(operations * BYTES_PER_OPERATION);
+            List<Operation> all = new ArrayList<>();
+            archive.read(0, endIndex(), all::add);
+            if (all.size() == operations) {
+                new GapCheck(History.of(all), log.end(), collector, meter).run();
+            }
+        } catch (BudgetExceededException e) {
+            budgetError = "no watch delivered revision " + (log.end() + 1) + ", and " + e.getMessage();
+        }
+    }
+
+    private CheckResult result(ViolationCollector collector) {
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        details.put("responses", checked);
+        details.put("revisions", log.end());
+        details.put("requests", requests);
+        String unknownReason = budgetError;
+        if (unknownReason != null) {
+            details.put("budgetExhausted", true);
+        } else if (violations.missed() != null) {
+            unknownReason = "checking " + violations.missed()
+                    + " requires reading the history again, but part of it has been deleted from disk";
+        } else if (!log.complete()) {
+            unknownReason =
+                    "no watch delivered all events from the first revision, so the responses cannot be replayed";
+        } else if (beyondLog > 0) {
+            unknownReason = Formats.count(beyondLog, "response")
+                    + " could be checked only in part, because no watch delivered revision " + (log.end() + 1);
+            details.put("partiallyChecked", beyondLog);
+        } else if (checked == 0) {
+            unknownReason = "no request succeeded";
+        } else {
+            unknownReason = watchProgress.describeLag();
+        }
+        return collector.result(
+                details,
+                unknownReason,
+                Formats.count(checked, "response") + (checked == 1 ? " is" : " are") + " consistent with "
+                        + Formats.count(log.end(), "revision"));
+    }
+}

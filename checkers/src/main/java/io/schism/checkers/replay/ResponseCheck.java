@@ -1,0 +1,272 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.Execution.Mismatch;
+import io.schism.checkers.replay.StoreRequest.Acquire;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.Release;
+import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks single responses against real time and against the state at their revision. Not thread-safe. */
+final class ResponseCheck {
+    private final ChangeLog log;
+    private final Writes writes;
+    private final LeaseCheck leases;
+    private final Violations violations;
+    private final List<Campaign> campaigns = new ArrayList<>();
+
+    /**
+     * A won election with older candidates. The response carries the revision at which the campaign began, not the one
+     * at which it was won. An older key is therefore known to have outlasted the campaign only if a write that was sent
+     * after the response has a lower revision than the key's deletion.
+     */
+    private static final class Campaign {
+        final Call call;
+        final Entry own;
+        /** The older keys that still exist at {@link #revision}. */
+        final List<Entry> older;
+
+        long revision;
+
+        Campaign(Call call, Entry own, List<Entry> older) {
+            this.call = call;
+            this.own = own;
+            this.older = older;
+            this.revision = call.revision();
+        }
+    }
+
+    ResponseCheck(ChangeLog log, Writes writes, LeaseCheck leases, Violations violations) {
+        this.log = log;
+        this.writes = writes;
+        this.leases = leases;
+        this.violations = violations;
+    }
+
+    /** Returns the revision that the log must reach before a response can be {@linkplain #check checked}. */
+    static long lastRevisionNeeded(StoreRequest request, StoreResponse response) {
+        return request instanceof Get get && get.at() > 0
+                ? get.at()
+                : Math.max(response.revision(), lastHistoricalRead(request, response));
+    }
+
+    private static long lastHistoricalRead(StoreRequest request, StoreResponse response) {
+        long last = request instanceof Get get ? get.at() : 0;
+        if (request instanceof Txn txn && response instanceof TxnResult result) {
+            List<StoreRequest> steps = result.succeeded() ? txn.then() : txn.otherwise();
+            for (int i = 0; i < steps.size(); i++) {
+                last = Math.max(
+                        last,
+                        lastHistoricalRead(steps.get(i), result.responses().get(i)));
+            }
+        }
+        return last;
+    }
+
+    /** Checks that a response is not older than what any client had observed when the request was sent. */
+    void checkRealTimeOrder(Call call, StoreResponse response) {
+        StoreRequest request = call.request();
+        boolean changed = response.changed();
+        long before = call.known();
+        if (request instanceof Acquire
+                || request instanceof Release
+                || request instanceof Revoke
+                || (request instanceof Get get && get.serializable())
+                || call.revision() > before
+                || (call.revision() == before && !changed)) {
+            return;
+        }
+        violations.add(PendingViolation.of(
+                        changed ? "write-out-of-order" : "stale-read",
+                        call,
+                        (changed ? "Write out of order: " : "Stale read: ") + returned(call) + ", but "
+                                + Witnesses.alreadyReturned(call.knownFrom().completion(), before),
+                        request instanceof Get get && get.keys().end() == null
+                                ? get.keys().first()
+                                : null,
+                        call.revision())
+                .withKeyOnlyIfChanged()
+                .withResponse(call.knownFrom(), before)
+                .secondary());
+    }
+
+    /** Checks a response against the log, which must have reached {@link #lastRevisionNeeded}. */
+    void check(Call call, StoreResponse response) {
+        StoreRequest request = call.request();
+        if (request instanceof Grant) {
+            leases.grantReplayed(call, (LeaseResponse) response);
+        } else if (request instanceof Acquire acquire) {
+            acquired(call, acquire, (AcquireResponse) response);
+        } else if (request instanceof Revoke revoke) {
+            log.ofLease(revoke.lease(), call.revision()).stream()
+                    .findFirst()
+                    .ifPresent(entry -> violations.add(PendingViolation.of(
+                            "key-survived-revocation",
+                            call,
+                            "Key survived revocation: " + returned(call) + ", but its key " + entry.key()
+                                    + " still existed",
+                            entry.key(),
+                            call.revision())));
+        } else if (request instanceof Release release) {
+            Entry remaining = log.get(release.key(), call.revision());
+            if (remaining != null && remaining.lease() == release.lease()) {
+                violations.add(PendingViolation.of(
+                        "lock-not-released",
+                        call,
+                        "Lock not released: " + returned(call) + ", but the key still existed",
+                        release.key(),
+                        call.revision()));
+            }
+        } else if (!(request instanceof Compact)) {
+            executed(call, response);
+        }
+    }
+
+    private void executed(Call call, StoreResponse response) {
+        long revision = call.revision();
+        Execution execution;
+        try {
+            execution = Execution.of(log, response.changed() ? revision - 1 : revision, call.request(), response);
+        } catch (IllegalArgumentException e) {
+            violations.malformed(call.completion(), String.valueOf(e.getMessage()));
+            return;
+        }
+        Mismatch mismatch = execution.mismatch();
+        if (mismatch != null) {
+            violations.add(PendingViolation.of(
+                            "wrong-response",
+                            call,
+                            wrongResponse(call, mismatch.observed(), mismatch.expected()),
+                            mismatch.key(),
+                            mismatch.revision())
+                    .withState(mismatch.scope()));
+        }
+        for (Entry change : execution.changes()) {
+            if (change.lease() != 0 && leases.revokedBefore(change.lease(), call)) {
+                violations.add(PendingViolation.of(
+                                "revoked-lease-accepted",
+                                call,
+                                "Revoked lease accepted: " + returned(call) + ", but its lease " + change.lease()
+                                        + " had been revoked before the request was sent",
+                                change.key(),
+                                revision)
+                        .withLease(change.lease(), leases.witnesses(change.lease(), call)));
+            }
+        }
+        if (response.changed()) {
+            acknowledged(call, log.at(revision), execution.changes());
+        }
+    }
+
+    /** Checks that a write is the only one acknowledged at its revision, and that it made the changes in the log. */
+    private void acknowledged(Call call, Revision revision, List<Entry> effect) {
+        Call first = writes.acknowledgedAt(revision.number());
+        if (first != null && !first.equals(call)) {
+            violations.add(PendingViolation.of(
+                            "revision-used-twice",
+                            call,
+                            "Revision used twice: " + first + " and " + call + " were both acknowledged at revision "
+                                    + revision.number(),
+                            null,
+                            revision.number())
+                    .withCall(first));
+            return;
+        }
+        revision.attributeTo(call);
+        if (!effect.equals(revision.changes())) {
+            violations.add(PendingViolation.of(
+                            "lost-write",
+                            call,
+                            "Lost write: " + returned(call) + ", but watches delivered "
+                                    + Entry.events(revision.changes(), effect) + " for that revision; expected "
+                                    + Entry.events(effect, revision.changes()),
+                            effect.isEmpty() ? null : effect.get(0).key(),
+                            revision.number())
+                    .withRevision(revision));
+        }
+    }
+
+    private void acquired(Call call, Acquire request, AcquireResponse response) {
+        Entry own = log.get(response.key(), response.revision());
+        if (own == null) {
+            // Not a violation: etcd 3.4 grants a lock even if the waiting client's key is gone (etcd-io/etcd#11456).
+            return;
+        }
+        if (response.created() != 0 && response.created() != own.createRevision()) {
+            String message = wrongResponse(
+                    call,
+                    own.key() + " with create_revision=" + response.created(),
+                    "expected create_revision=" + own.createRevision());
+            violations.add(PendingViolation.of("wrong-response", call, message, own.key(), response.revision()));
+            return;
+        }
+        List<Entry> older = log.range(KeyRange.prefix(request.name() + "/"), response.revision());
+        older.removeIf(entry -> entry.createRevision() >= own.createRevision());
+        if (older.isEmpty()) {
+            return;
+        }
+        if (request.election()) {
+            campaigns.add(new Campaign(call, own, older));
+        } else {
+            violations.add(heldTwice("Lock held twice: ", call, own, older.get(0)));
+        }
+    }
+
+    /** Follows each undecided {@link Campaign} through the revisions that have been attributed. */
+    void checkCampaigns(ChangeSources sources) {
+        campaigns.removeIf(campaign -> decide(campaign, sources));
+    }
+
+    private boolean decide(Campaign campaign, ChangeSources sources) {
+        while (campaign.revision < sources.attributed()) {
+            Revision next = log.at(++campaign.revision);
+            for (Entry change : next.changes()) {
+                campaign.older.removeIf(entry -> change.deleted() && entry.key().equals(change.key()));
+            }
+            if (campaign.older.isEmpty()) {
+                return true;
+            }
+            Call writer = writes.identifiedWriter(next);
+            if (writer != null
+                    && writer.invocation().index() > campaign.call.completion().index()) {
+                violations.add(heldTwice("Two election winners: ", campaign.call, campaign.own, campaign.older.get(0))
+                        .withRevision(next));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private PendingViolation heldTwice(String anomaly, Call call, Entry own, Entry older) {
+        return PendingViolation.of(
+                        "lock-held-twice",
+                        call,
+                        anomaly + returned(call) + " with owner " + own.key() + " (create_revision="
+                                + own.createRevision() + "), but the older key " + older.key() + " (create_revision="
+                                + older.createRevision() + ") still existed",
+                        older.key(),
+                        call.revision())
+                .withRevision(log.lastChange(own.key(), own.createRevision()));
+    }
+
+    private static String wrongResponse(Call call, String observed, String expected) {
+        Operation completion = call.completion();
+        return "Wrong response at revision " + call.revision() + ": " + call.request() + " " + completion.origin()
+                + " returned " + observed + Witnesses.time(completion) + "; " + expected;
+    }
+
+    /** Returns a clause such as {@code get k on n1 returned revision 330 at 4.124 s}. */
+    private static String returned(Call call) {
+        Operation completion = call.completion();
+        return call.request() + " " + completion.origin() + " returned revision " + call.revision()
+                + Witnesses.time(completion);
+    }
+}

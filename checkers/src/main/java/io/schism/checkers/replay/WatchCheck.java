@@ -1,0 +1,145 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.PendingViolation.Stage;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Checks the order of watch events, and compares watches of some keys with the change log. Not thread-safe. */
+final class WatchCheck {
+    /** An upper bound on revisions. It is far above any real revision, so a higher one is a malformed response. */
+    private static final long MAX_REVISIONS = 200_000_000;
+
+    private final ChangeLog log;
+    private final Violations violations;
+
+    WatchCheck(ChangeLog log, Violations violations) {
+        this.log = log;
+        this.violations = violations;
+    }
+
+    /** Returns the last revision that a response covers. */
+    static long lastRevision(WatchResponse response) {
+        List<Entry> all = response.changes();
+        return Math.max(
+                response.revision(), all.isEmpty() ? 0 : all.get(all.size() - 1).modRevision());
+    }
+
+    /** Returns whether the events of a response are in order, and reports them if they are not. */
+    boolean ordered(Call poll, long from, WatchResponse response, Stage stage) {
+        Operation completion = poll.completion();
+        long before = from;
+        for (Entry change : response.changes()) {
+            if (change.modRevision() < before) {
+                violations.add(new PendingViolation(
+                                stage,
+                                completion.index(),
+                                "events-out-of-order",
+                                "Events out of order: a watch from revision " + from + " " + completion.origin()
+                                        + " delivered revision " + change.modRevision() + " (" + change.event() + ")"
+                                        + (before == from ? "" : " after revision " + before)
+                                        + Witnesses.time(completion))
+                        .withDetail("revision", change.modRevision())
+                        .withWholeResponse(poll));
+                return false;
+            }
+            before = change.modRevision();
+        }
+        long furthest = lastRevision(response);
+        if (furthest > MAX_REVISIONS) {
+            violations.malformed(
+                    completion, "revision " + furthest + " is too high to replay; the limit is " + MAX_REVISIONS);
+            return false;
+        }
+        return true;
+    }
+
+    /**
+     * Checks an ordered response of a watch on one key or key range, up to the end of the change log.
+     *
+     * @param compacted the revision up to which compaction may have removed prev_kv
+     * @param opening whether the watch had delivered no event before this response
+     */
+    void checkFiltered(
+            Call poll, long from, WatchOptions watch, WatchResponse response, long compacted, boolean opening) {
+        KeyRange watched = watch.keys();
+        Map<Long, List<Entry>> byRevision =
+                response.changes().stream().collect(Collectors.groupingBy(Entry::modRevision));
+        for (long revision = Math.max(1, from); revision <= Math.min(log.end(), lastRevision(response)); revision++) {
+            List<Entry> actual = byRevision.getOrDefault(revision, List.of());
+            List<Entry> expected = log.at(revision).changes().stream()
+                    .filter(change -> watched.contains(change.key()))
+                    .toList();
+            if (!actual.equals(expected)) {
+                Operation completion = poll.completion();
+                String anomaly =
+                        actual.isEmpty() ? "Missed event" : expected.isEmpty() ? "Unexpected event" : "Wrong event";
+                String message = anomaly + " at revision " + revision + ": a watch of " + watched + " "
+                        + completion.origin() + " delivered " + Entry.events(actual, expected)
+                        + Witnesses.time(completion) + "; expected " + Entry.events(expected, actual);
+                violations.add(wrongEvent(poll, message, revision)
+                        .withResponse(poll, revision)
+                        .withResponse(log.at(revision).delivery(), revision));
+                return;
+            }
+        }
+        if (watch.previous()) {
+            checkPrevious(poll, watched, response, compacted, opening);
+        }
+    }
+
+    private void checkPrevious(Call poll, KeyRange watched, WatchResponse response, long compacted, boolean opening) {
+        Deque<Entry> delivered = new ArrayDeque<>(response.previous());
+        Entry event = null;
+        Entry expected = null;
+        boolean onlyLeading = opening;
+        for (Entry change : response.changes()) {
+            if (change.modRevision() > log.end()) {
+                delivered.clear(); // The rest may belong to events after the end of the log.
+                onlyLeading = false;
+                break;
+            }
+            Entry replaced = log.get(change.key(), change.modRevision() - 1);
+            if (replaced != null && replaced.equals(delivered.peek())) {
+                delivered.remove();
+            } else if (replaced != null && change.modRevision() > compacted) {
+                onlyLeading &= delivered.size() == response.previous().size();
+                if (event == null) {
+                    event = change;
+                    expected = replaced;
+                }
+            }
+        }
+        Operation completion = poll.completion();
+        String watch = "a watch of " + watched + " " + completion.origin() + " delivered ";
+        PendingViolation violation;
+        if (event != null && expected != null) {
+            String message = "Missing prev_kv at revision " + event.modRevision() + ": " + watch + event.event()
+                    + " without prev_kv" + Witnesses.time(completion) + "; expected " + expected;
+            violation = wrongEvent(poll, message, event.modRevision())
+                    .withDetail(Replay.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty())
+                    .withResponse(poll, event.modRevision());
+            Revision replaced = log.lastChange(expected.key(), expected.modRevision());
+            if (replaced != null) {
+                violation.withResponse(replaced.delivery(), replaced.number());
+            }
+        } else if (!delivered.isEmpty()) {
+            String message = "Unexpected prev_kv: " + watch + "prev_kv " + delivered.element()
+                    + Witnesses.time(completion) + ", but none of its events replaced that value";
+            violation = wrongEvent(poll, message, lastRevision(response)).withWholeResponse(poll);
+        } else {
+            return;
+        }
+        violations.add(violation.withDetail("failing", completion.index()));
+    }
+
+    private static PendingViolation wrongEvent(Call poll, String message, long revision) {
+        return new PendingViolation(Stage.FILTERED_WATCH, poll.completion().index(), "wrong-event", message)
+                .withDetail("revision", revision);
+    }
+}

@@ -1,0 +1,320 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.replay.StoreRequest.Acquire;
+import io.schism.checkers.replay.StoreRequest.Append;
+import io.schism.checkers.replay.StoreRequest.Delete;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Release;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that can explain a change in the log. Those in the {@link Window} are kept whole. Of older indeterminate
+ * requests, a summary remains that tells whether one of them {@linkplain #forgottenMayExplain may explain} a change.
+ * Not thread-safe.
+ */
+final class Writes {
+    private static final long BYTES_PER_CALL = 800;
+    private static final long BYTES_PER_KEY = 150;
+
+    private final Window window;
+
+    /** The writes in flight, in the order of their invocations. */
+    private final Set<Call> inFlight = new LinkedHashSet<>();
+
+    /** The writes that succeeded or failed, in the order of their completions. */
+    private final Deque<Call> determinate = new ArrayDeque<>();
+
+    /** The indeterminate writes, by the index of their invocations. */
+    private final NavigableMap<Long, Attempt> attempts = new TreeMap<>();
+
+    /** Maps each value to the requests that tried to put it. */
+    private final Map<String, List<Call>> byValue = new HashMap<>();
+
+    /** Maps each revision to the first write that was acknowledged at it. */
+    private final NavigableMap<Long, Call> acknowledged = new TreeMap<>();
+
+    private final Map<String, LockKey> lockKeys = new HashMap<>();
+
+    private boolean forgotCalls;
+    private final LongSet forgottenValues = new LongSet();
+    private final LongSet forgottenLockKeys = new LongSet();
+    private final Set<KeyRange> forgottenDeletes = new HashSet<>();
+    private final Set<String> forgottenAppends = new HashSet<>();
+
+    /** An indeterminate write. */
+    static final class Attempt {
+        final Call call;
+
+        /** The revision at which one of its values appears, or null. */
+        @Nullable Revision applied;
+
+        /** The revision that it has been chosen to explain although no value identifies it, or null. */
+        @Nullable Match match;
+
+        private Attempt(Call call) {
+            this.call = call;
+        }
+    }
+
+    /** A revision that no value identifies, and the indeterminate writes that can have made it. */
+    static final class Match {
+        final Revision revision;
+
+        /** Null once the chosen write has been forgotten, which keeps matches from chaining into the past. */
+        @Nullable List<Attempt> candidates;
+
+        Match(Revision revision, List<Attempt> candidates) {
+            this.revision = revision;
+            this.candidates = candidates;
+        }
+    }
+
+    /** The history indexes of the first invocations that can create and delete the key of a lock or an election. */
+    private static final class LockKey {
+        long create = Long.MAX_VALUE;
+        long delete = Long.MAX_VALUE;
+        long lastUse;
+    }
+
+    Writes(Window window) {
+        this.window = window;
+    }
+
+    long bytes() {
+        return (inFlight.size() + determinate.size() + attempts.size()) * BYTES_PER_CALL
+                + (acknowledged.size() + lockKeys.size() + forgottenDeletes.size() + forgottenAppends.size())
+                        * BYTES_PER_KEY
+                + forgottenValues.bytes()
+                + forgottenLockKeys.bytes();
+    }
+
+    // ---- recording
+
+    void invoked(Call call) {
+        StoreRequest request = call.request();
+        long index = call.invocation().index();
+        if (request instanceof Acquire acquire) {
+            LockKey key = lockKey(acquire.key(), index);
+            key.create = Math.min(key.create, index);
+            inFlight.add(call);
+        } else if (request instanceof Release release) {
+            LockKey key = lockKey(release.key(), index);
+            key.delete = Math.min(key.delete, index);
+        } else if (writesKeys(request)) {
+            inFlight.add(call);
+            values(request)
+                    .forEach(value -> byValue.computeIfAbsent(value, each -> new ArrayList<>(1))
+                            .add(call));
+        }
+    }
+
+    /** Records the outcome of a call, whose response is null unless it succeeded. */
+    void completed(Call call, @Nullable StoreResponse response) {
+        if (response != null && response.changed()) {
+            acknowledged.putIfAbsent(response.revision(), call);
+        }
+        if (inFlight.remove(call)) {
+            ended(call, response != null);
+        }
+    }
+
+    /** Treats the writes in flight that were sent up to a history index as indeterminate. */
+    void giveUpOnCallsBefore(long index) {
+        while (inFlightBefore(index)) {
+            Call call = inFlight.iterator().next();
+            inFlight.remove(call);
+            call.markIndeterminate();
+            ended(call, false);
+        }
+    }
+
+    private void ended(Call call, boolean succeeded) {
+        long index = call.invocation().index();
+        if (call.request() instanceof Acquire acquire) {
+            if (!succeeded) {
+                LockKey key = lockKey(acquire.key(), index);
+                key.delete = Math.min(key.delete, index);
+            }
+        } else if (call.indeterminate()) {
+            attempts.put(index, new Attempt(call));
+        } else {
+            determinate.add(call);
+        }
+    }
+
+    private LockKey lockKey(String name, long index) {
+        LockKey key = lockKeys.computeIfAbsent(name, each -> new LockKey());
+        key.lastUse = Math.max(key.lastUse, index);
+        return key;
+    }
+
+    private static boolean writesKeys(StoreRequest request) {
+        return request instanceof Put
+                || request instanceof Append
+                || request instanceof Delete
+                || (request instanceof Txn && !request.readOnly());
+    }
+
+    /** Returns the distinct values that a request can put. */
+    static Stream<String> values(StoreRequest request) {
+        return steps(request)
+                .filter(Put.class::isInstance)
+                .map(put -> ((Put) put).value())
+                .distinct();
+    }
+
+    private static Stream<StoreRequest> steps(StoreRequest request) {
+        return request instanceof Txn txn
+                ? Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(Writes::steps)
+                : Stream.of(request);
+    }
+
+    // ---- queries
+
+    /** Returns whether a write that was sent before a history index is still in flight. */
+    boolean inFlightBefore(long index) {
+        return !inFlight.isEmpty() && inFlight.iterator().next().invocation().index() < index;
+    }
+
+    @Nullable Call acknowledgedAt(long revision) {
+        return acknowledged.get(revision);
+    }
+
+    /** Returns the request that certainly made a revision, because it was acknowledged at it or wrote its value. */
+    @Nullable Call identifiedWriter(Revision revision) {
+        Call call = acknowledged.get(revision.number());
+        if (call != null) {
+            return call;
+        }
+        Call writer = revision.writer();
+        return writer != null
+                        && values(writer.request())
+                                .anyMatch(value ->
+                                        revision.changes().stream().anyMatch(change -> value.equals(change.value())))
+                ? writer
+                : null;
+    }
+
+    /** Returns the requests in the window that tried to put a value, in the order of their invocations. */
+    List<Call> writersOf(String value) {
+        return byValue.getOrDefault(value, List.of());
+    }
+
+    /** Returns the attempt of an indeterminate write in the window, or null for any other call. */
+    @Nullable Attempt attemptOf(Call call) {
+        return attempts.get(call.invocation().index());
+    }
+
+    /** Returns the indeterminate writes in the window that were sent before a history index, oldest first. */
+    Collection<Attempt> attemptsBefore(long index) {
+        return attempts.headMap(index).values();
+    }
+
+    /**
+     * Returns whether a lock or election request that was sent before a history index accounts for a change. The store
+     * creates a key for each waiting client, and deletes the key when the client releases the lock or gives up.
+     */
+    boolean madeByLocks(Entry change, long index) {
+        LockKey key = lockKeys.get(change.key());
+        return key != null && (change.deleted() ? key.delete : key.create) < index;
+    }
+
+    /** Returns whether any write has left the window. */
+    boolean forgotCalls() {
+        return forgotCalls;
+    }
+
+    /** Returns whether a change concerns a lock key whose requests have left the window. */
+    boolean forgottenLockKey(Entry change) {
+        return forgottenLockKeys.contains(LongSet.hash(change.key()));
+    }
+
+    /** Returns false if no indeterminate write that has left the window can have made these changes. */
+    boolean forgottenMayExplain(List<Entry> changes) {
+        return changes.stream()
+                .allMatch(change -> change.deleted()
+                        ? forgottenDeletes.stream().anyMatch(range -> range.contains(change.key()))
+                        : forgottenAppends.contains(change.key()) || forgottenValue(change));
+    }
+
+    /** Returns false if no indeterminate put that has left the window unapplied can have sent a change's value. */
+    boolean forgottenValue(Entry change) {
+        return change.value() != null && forgottenValues.contains(LongSet.hash(change.value()));
+    }
+
+    // ---- forgetting
+
+    /** Forgets the requests that ended before a history index, and whatever lies before the floor of the log. */
+    void forget(long horizon, ChangeLog log) {
+        acknowledged.headMap(log.floor(), true).clear();
+        while (!determinate.isEmpty() && determinate.element().completion().index() < horizon) {
+            forgetValues(determinate.remove());
+        }
+        while (!attempts.isEmpty() && attempts.firstKey() < horizon) {
+            forgetOldestAttempt();
+        }
+        lockKeys.entrySet().removeIf(key -> {
+            boolean unused = key.getValue().lastUse < horizon && !log.holds(key.getKey());
+            if (unused) {
+                forgottenLockKeys.add(LongSet.hash(key.getKey()));
+            }
+            return unused;
+        });
+    }
+
+    /** Bounds the number of old requests, which would otherwise pile up while the store makes no progress. */
+    void forgetExcess(long now) {
+        while (determinate.size() > 2 * window.revisions()
+                && window.elapsed(determinate.element().completion().time(), now)) {
+            forgetValues(determinate.remove());
+        }
+        while (attempts.size() > 2 * window.revisions()
+                && window.elapsed(
+                        attempts.firstEntry().getValue().call.invocation().time(), now)) {
+            forgetOldestAttempt();
+        }
+    }
+
+    private void forgetOldestAttempt() {
+        Attempt attempt = attempts.pollFirstEntry().getValue();
+        forgetValues(attempt.call);
+        if (attempt.match != null) {
+            attempt.match.candidates = null;
+        }
+        if (attempt.applied != null) {
+            return;
+        }
+        steps(attempt.call.request()).forEach(step -> {
+            if (step instanceof Put put) {
+                forgottenValues.add(LongSet.hash(put.value()));
+            } else if (step instanceof Delete delete) {
+                forgottenDeletes.add(delete.keys());
+            } else if (step instanceof Append append) {
+                forgottenAppends.add(append.key());
+            }
+        });
+    }
+
+    private void forgetValues(Call call) {
+        forgotCalls = true;
+        values(call.request())
+                .forEach(value -> byValue.computeIfPresent(value, (each, calls) -> {
+                    calls.remove(call);
+                    return calls.isEmpty() ? null : calls;
+                }));
+    }
+}

@@ -1,0 +1,180 @@
+package io.schism.checkers.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Lines;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.SimulatedStore.Bug;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Differential test: tiny windows must give the verdict of an unbounded one, or unknown without an archive. */
+class ReplayWindowTest {
+    private static final int SCALE = Integer.getInteger("schism.fuzz", 1);
+    private static final Window UNBOUNDED = new Window(1L << 40, Duration.ofDays(1), Duration.ofDays(1));
+    private static final Window SMALL = new Window(40, Duration.ZERO, Duration.ZERO);
+    private static final HistoryArchive DELETED = (from, to, consumer) -> {};
+
+    /** Checks a history with several tiny windows, and returns the verdict of an unbounded one. */
+    static Verdict assertSameVerdict(History history, String label) {
+        CheckResult expected = new Replay(UNBOUNDED).check(history, Budget.ofDefaults());
+        for (int revisions : new int[] {1, 6, 40}) {
+            Replay replay = new Replay(new Window(revisions, Duration.ZERO, Duration.ofMillis(revisions / 2)));
+            String description = label + ", window " + revisions + ", expected: " + expected.reason();
+            CheckResult result = replay.check(history, Budget.ofDefaults());
+            assertThat(result.verdict())
+                    .as("%s, got: %s", description, result.reason())
+                    .isEqualTo(expected.verdict());
+
+            IncrementalCheck alone = replay.start(Budget.ofDefaults(), DELETED);
+            history.operations().forEach(alone::accept);
+            Set<Verdict> allowed =
+                    alone.violated() ? EnumSet.of(Verdict.INVALID) : EnumSet.of(expected.verdict(), Verdict.UNKNOWN);
+            result = alone.finish();
+            assertThat(result.verdict())
+                    .as("%s, got without an archive: %s", description, result.reason())
+                    .isIn(allowed)
+                    .isIn(expected.verdict(), Verdict.UNKNOWN);
+        }
+        return expected.verdict();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void verdictOfSimulatedStoreDoesNotDependOnWindow(Bug bug) {
+        for (long seed = 0; seed < 2L * SCALE; seed++) {
+            assertSameVerdict(Simulation.run(bug, seed, 500), bug + ", seed " + seed);
+        }
+    }
+
+    @Test
+    void verdictOfMutatedHistoryDoesNotDependOnWindow() {
+        Set<Verdict> seen = EnumSet.noneOf(Verdict.class);
+        for (long seed = 0; seed < 100L * SCALE; seed++) {
+            History correct = seed % 2 == 0 ? Simulation.run(Bug.NONE, seed, 500) : EndlessStore.history(seed, 400);
+            seen.add(assertSameVerdict(Mutations.mutate(correct, new Random(seed)), "seed " + seed));
+        }
+        assertThat(seen).contains(Verdict.VALID, Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void verdictOfScriptedHistoryDoesNotDependOnWindow(ReplayTest.Row row) {
+        assertSameVerdict(row.parsed(), row.name());
+    }
+
+    @Test
+    void checksLongHistoryWithLittleMemoryAndNoArchive() {
+        ReplayCheck check = new ReplayCheck(SMALL, Budget.ofDefaults().withBytes(300_000), DELETED);
+        new EndlessStore(1, check::accept).run(40_000);
+
+        assertThat(check.violated()).isFalse();
+        CheckResult result = check.finish();
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void reportsUnknownWhenALargerWindowExceedsTheBudget() {
+        History history = longAfter("", """
+                -1 invoke get {"key":"k0","at":1}
+                -1 ok get {"at":NOW,"count":0}
+                """);
+
+        assertThat(new Replay(SMALL).check(history, Budget.ofDefaults()).verdict())
+                .isEqualTo(Verdict.VALID);
+        CheckResult result =
+                new Replay(SMALL).check(history, Budget.ofDefaults().withBytes(300_000));
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("read again", "memory limit");
+    }
+
+    /** The write left the window long ago, but the violation is still certain at once and fully explained. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            -1 invoke put {"key":"z","value":"old"} ~ -1 fail put null | failed-write-applied | 4
+            -1 invoke put {"key":"z","value":"other"} ~ -1 info put null | unexpected-write | 2
+            """)
+    void reportsOldWriteThatAppearsLateBeforeTheHistoryEnds(String early, String anomaly, int operations) {
+        History history = longAfter(early.replace('~', '\n'), """
+                -2 invoke changes {"from":NEXT}
+                -2 ok changes {"at":NEXT,"changes":[["z",NEXT,"old",1,NEXT]]}
+                nemesis info pause null @99999999
+                """);
+        IncrementalCheck check = new Replay(SMALL).start(Budget.ofDefaults(), HistoryArchive.of(history));
+        history.operations().forEach(check::accept);
+
+        assertThat(check.violated()).isTrue();
+        assertThat(check.finish().evidence()).singleElement().satisfies(evidence -> {
+            assertThat(evidence.title()).isEqualTo(anomaly);
+            assertThat(evidence.operations()).hasSize(operations).allMatch(Operation::ofClient);
+        });
+    }
+
+    @Test
+    void acceptsIndeterminateWriteThatIsAppliedAfterItHasLeftTheWindow() {
+        History history = longAfter("""
+                -1 invoke put {"key":"z","value":"old"}
+                -1 info put null
+                """, """
+                -2 invoke changes {"from":NEXT}
+                -2 ok changes {"at":NEXT,"changes":[["z",NEXT,"old",1,NEXT]]}
+                """);
+
+        assertThat(assertSameVerdict(history, "late write")).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void showsTheFirstGrantOfAForgottenLeaseThatIsGrantedAgain() {
+        String grant = """
+                -1 invoke grant {"seconds":2}
+                -1 ok grant {"at":NOW,"lease":7,"seconds":2}
+                """;
+        CheckResult result = new Replay(SMALL).check(longAfter(grant.replace("NOW", "1"), grant), Budget.ofDefaults());
+
+        assertThat(result.evidence()).singleElement().satisfies(evidence -> {
+            assertThat(evidence.title()).isEqualTo("lease-granted-twice");
+            assertThat(evidence.operations()).hasSize(4);
+        });
+    }
+
+    /**
+     * Returns a long correct history between two scripts, whose processes are negative. In the second one, {@code NOW}
+     * stands for the last revision and {@code NEXT} for the one after it.
+     */
+    private static History longAfter(String before, String after) {
+        List<Operation> operations = new ArrayList<>();
+        append(before, operations);
+        long revision = new EndlessStore(1, operations::add).run(3_000);
+        append(after.replace("NOW", "" + revision).replace("NEXT", "" + (revision + 1)), operations);
+        for (int i = 0; i < operations.size(); i++) {
+            operations.set(i, operations.get(i).withIndex(i));
+        }
+        return History.of(operations);
+    }
+
+    private static void append(String script, List<Operation> operations) {
+        if (script.isEmpty()) {
+            return;
+        }
+        long now =
+                operations.isEmpty() ? 0 : operations.get(operations.size() - 1).time();
+        for (Operation operation :
+                Lines.history(script.replaceAll("(?m)^ *-", "900000")).operations()) {
+            operations.add(operation.withTime(Math.max(now, operation.time())));
+        }
+    }
+}
