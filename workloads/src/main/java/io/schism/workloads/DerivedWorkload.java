@@ -2,7 +2,6 @@ package io.schism.workloads;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.workloads.generate.Generator;
 import java.util.List;
 import java.util.Set;
@@ -23,8 +22,8 @@ public interface DerivedWorkload extends SessionWorkload {
     }
 
     @Override
-    default Generator finalGenerator(WorkloadOptions options, History main) {
-        return original().finalGenerator(options, main);
+    default FinalPhase finalPhase(WorkloadOptions options) {
+        return original().finalPhase(options);
     }
 
     @Override

@@ -67,7 +67,7 @@ public final class FinalReads implements Checker {
     }
 
     /** Returns the keys of all invocations, in order of first use. */
-    public Set<Object> usedKeys(History history) {
+    private Set<Object> usedKeys(History history) {
         Set<Object> usedKeys = new LinkedHashSet<>();
         for (Operation operation : history.operations()) {
             if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
@@ -77,21 +77,32 @@ public final class FinalReads implements Checker {
         return usedKeys;
     }
 
+    /** Returns a final phase that builds its generator from the keys of all invocations, in order of first use. */
+    public FinalPhase phase(Function<List<Object>, Generator> generator) {
+        Set<Object> usedKeys = new LinkedHashSet<>();
+        return FinalPhase.of(
+                operation -> {
+                    if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
+                        usedKeys.addAll(keys.apply(operation));
+                    }
+                },
+                () -> generator.apply(new ArrayList<>(usedKeys)));
+    }
+
     /**
-     * Returns the generator of the final reads.
+     * Returns a final phase that reads the used keys from every node.
      *
-     * @param main the history of the main phase
      * @param batchSize the maximum number of keys per request
      * @param request builds the read for a batch of keys
      */
-    public Generator generator(
-            WorkloadOptions options, History main, int batchSize, Function<List<Object>, Task> request) {
-        List<Object> usedKeys = new ArrayList<>(usedKeys(main));
-        List<Task> tasks = new ArrayList<>();
-        for (int from = 0; from < usedKeys.size(); from += batchSize) {
-            tasks.add(request.apply(usedKeys.subList(from, Math.min(usedKeys.size(), from + batchSize))));
-        }
-        return onEveryNode(tasks, options.nodes());
+    public FinalPhase phase(WorkloadOptions options, int batchSize, Function<List<Object>, Task> request) {
+        return phase(usedKeys -> {
+            List<Task> tasks = new ArrayList<>();
+            for (int from = 0; from < usedKeys.size(); from += batchSize) {
+                tasks.add(request.apply(usedKeys.subList(from, Math.min(usedKeys.size(), from + batchSize))));
+            }
+            return onEveryNode(tasks, options.nodes());
+        });
     }
 
     /** Runs each task on every node. Retries are delayed, so that a brief election does not use up all attempts. */

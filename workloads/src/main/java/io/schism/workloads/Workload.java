@@ -3,7 +3,6 @@ package io.schism.workloads;
 import io.schism.checkers.Checker;
 import io.schism.checkers.availability.Availability;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.stats.Statistics;
 import io.schism.workloads.client.Client;
@@ -94,13 +93,11 @@ public interface Workload {
     }
 
     /**
-     * Returns the generator of the final phase, which runs after all faults are healed, typically for final reads.
-     * Empty by default.
-     *
-     * @param main the history of the main phase, which shows the keys that were used
+     * Returns a new final phase, which runs after all faults are healed, typically for final reads. The caller passes
+     * every operation of the main phase to it. Empty by default.
      */
-    default Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.nothing();
+    default FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(Generators.nothing());
     }
 
     /** Returns the names of the checker options that {@link #checkers} reads. Empty by default. */

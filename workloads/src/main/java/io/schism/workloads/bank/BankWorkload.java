@@ -3,7 +3,7 @@ package io.schism.workloads.bank;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -97,8 +97,8 @@ public final class BankWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.onEveryNode(List.of(READ_ALL), options.nodes());
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(FinalReads.onEveryNode(List.of(READ_ALL), options.nodes()));
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.schism.workloads.counter;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -71,12 +71,12 @@ public final class CounterWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.onEveryNode(
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(FinalReads.onEveryNode(
                 LongStream.range(0, COUNTERS)
                         .mapToObj(counter -> new Task(READ, counter, null))
                         .toList(),
-                options.nodes());
+                options.nodes()));
     }
 
     @Override

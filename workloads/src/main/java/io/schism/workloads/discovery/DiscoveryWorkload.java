@@ -2,8 +2,8 @@ package io.schism.workloads.discovery;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -124,16 +124,16 @@ public final class DiscoveryWorkload implements SessionWorkload {
      * catch up with the store.
      */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
+    public FinalPhase finalPhase(WorkloadOptions options) {
         Generator finalInstances = Generators.perKey(
                 1, FINAL_INSTANCES, number -> "last" + number, instance -> Generators.once(register(FINAL_TTL)));
-        return Generators.phases(
+        return FinalPhase.of(Generators.phases(
                 Generators.sleep(TIME_TO_LIVE
                         .plus(FaultAwareLeaseChecker.EXPIRY_TOLERANCE)
                         .multipliedBy(2)),
                 finalInstances,
                 Generators.limit(FINAL_LISTS, lists()),
-                Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, follows(true)))));
+                Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, follows(true))))));
     }
 
     @Override

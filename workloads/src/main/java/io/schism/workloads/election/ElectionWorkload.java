@@ -3,8 +3,8 @@ package io.schism.workloads.election;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.election.Election;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -72,8 +72,8 @@ public final class ElectionWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.onEveryNode(List.of(Task.of(OBSERVE, null)), options.nodes());
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(FinalReads.onEveryNode(List.of(Task.of(OBSERVE, null)), options.nodes()));
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.schism.workloads.ids;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.ids.UniqueIds;
 import io.schism.checkers.monotonic.Monotonic;
 import io.schism.workloads.ConditionalChecker;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -58,8 +58,9 @@ public final class UniqueIdsWorkload implements SessionWorkload {
 
     /** Requests one more ID per thread, which reveals whether the store rolled back at the very end of the run. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, generator(options))));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(
+                Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_ATTEMPTS, generator(options)))));
     }
 
     /** Checks that IDs are unique and, for numeric IDs in histories that Schism recorded, that they increase. */

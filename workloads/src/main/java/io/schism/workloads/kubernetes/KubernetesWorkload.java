@@ -2,8 +2,8 @@ package io.schism.workloads.kubernetes;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.kubernetes.ApiObjects;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -60,10 +60,10 @@ public final class KubernetesWorkload implements SessionWorkload {
 
     /** Lists all objects once more on every server, retrying until its cache has caught up. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.eachThread(Generators.until(
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(Generators.eachThread(Generators.until(
                 ApiRequestGenerator::returnedObjects,
-                Generators.limit(FINAL_ATTEMPTS, Generators.always(ApiRequestGenerator.list(options.extras())))));
+                Generators.limit(FINAL_ATTEMPTS, Generators.always(ApiRequestGenerator.list(options.extras()))))));
     }
 
     @Override

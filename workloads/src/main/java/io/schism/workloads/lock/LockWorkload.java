@@ -2,11 +2,11 @@ package io.schism.workloads.lock;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.lock.Fencing;
 import io.schism.checkers.lock.MutualExclusion;
 import io.schism.workloads.ConditionalChecker;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -157,13 +157,13 @@ public final class LockWorkload implements SessionWorkload {
      * token of that acquisition reveals it.
      */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.timeLimit(
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(Generators.timeLimit(
                 FINAL_PHASE_LIMIT,
                 Generators.until(
                         completed -> completed.type() == Operation.Type.OK
                                 && completed.f().equals(USE),
-                        forever(round(false))));
+                        forever(round(false)))));
     }
 
     private static Generator forever(Generator round) {

@@ -3,11 +3,11 @@ package io.schism.workloads.queue;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -88,13 +88,15 @@ public final class QueueWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.sequence(FinalReads.ofKeys(DEQUEUE).usedKeys(main).stream()
-                .map(queue -> new UntilEmpty(
-                        queue,
-                        false,
-                        Generators.limit(MAX_FINAL_DEQUEUES, Generators.always(new Task(DEQUEUE, queue, null)))))
-                .toArray(Generator[]::new));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalReads.ofKeys(DEQUEUE)
+                .phase(queues -> Generators.sequence(queues.stream()
+                        .map(queue -> new UntilEmpty(
+                                queue,
+                                false,
+                                Generators.limit(
+                                        MAX_FINAL_DEQUEUES, Generators.always(new Task(DEQUEUE, queue, null)))))
+                        .toArray(Generator[]::new)));
     }
 
     /** Stops once a dequeue finds the queue empty. */

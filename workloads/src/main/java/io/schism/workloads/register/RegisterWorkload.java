@@ -3,8 +3,8 @@ package io.schism.workloads.register;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -98,8 +98,8 @@ public final class RegisterWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FINAL_READS.generator(options, main, 1, keys -> new Task(READ, keys.get(0), null));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FINAL_READS.phase(options, 1, keys -> new Task(READ, keys.get(0), null));
     }
 
     @Override

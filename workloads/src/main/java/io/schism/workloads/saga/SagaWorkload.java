@@ -2,9 +2,9 @@ package io.schism.workloads.saga;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.saga.Saga;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /**
@@ -93,16 +94,17 @@ public final class SagaWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        long orders = 1
-                + main.operations().stream()
-                        .filter(operation -> operation.f().equals(PLACE))
-                        .mapToLong(SagaWorkload::order)
-                        .max()
-                        .orElse(-1);
-        return Generators.phases(
-                FinalReads.onAnyNode(batches(SETTLE, orders), options.nodes()),
-                FinalReads.onAnyNode(batches(INSPECT, orders), options.nodes()));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        AtomicLong orders = new AtomicLong();
+        return FinalPhase.of(
+                operation -> {
+                    if (operation.f().equals(PLACE)) {
+                        orders.accumulateAndGet(order(operation) + 1, Math::max);
+                    }
+                },
+                () -> Generators.phases(
+                        FinalReads.onAnyNode(batches(SETTLE, orders.get()), options.nodes()),
+                        FinalReads.onAnyNode(batches(INSPECT, orders.get()), options.nodes())));
     }
 
     private static long order(Operation operation) {

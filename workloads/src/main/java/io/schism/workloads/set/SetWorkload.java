@@ -3,8 +3,8 @@ package io.schism.workloads.set;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -136,12 +136,8 @@ public final class SetWorkload implements SessionWorkload {
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.onEveryNode(
-                FinalReads.ofKeys(READ).usedKeys(main).stream()
-                        .map(key -> new Task(READ, key, null))
-                        .toList(),
-                options.nodes());
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalReads.ofKeys(READ).phase(options, 1, keys -> new Task(READ, keys.get(0), null));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.schism.workloads.store;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.Replay;
@@ -11,19 +10,20 @@ import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Waits for the leases that clients stopped keeping alive to expire. Each such lease has a marker key attached. After
  * all faults are healed, the run polls until the marker keys of the leases granted in the first half of the run are
  * gone. On a correct store they usually already are, so this costs one read.
  */
-final class AbandonedLeases {
+final class AbandonedLeases implements FinalPhase {
     private static final String PREFIX = "left";
     private static final Get ALL = new Get(KeyRange.prefix(PREFIX));
 
@@ -38,20 +38,45 @@ final class AbandonedLeases {
      */
     private static final Duration EXPIRY_TIMEOUT = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
 
-    private AbandonedLeases() {}
+    /** The number of recent grants to remember. A lease that is older than all of them is long overdue. */
+    private static final int MAX_GRANTS = 4096;
+
+    /** Maps the ID of each recent lease to its grant, oldest first. */
+    private final Map<Long, Granted> recent = new LinkedHashMap<>();
+
+    private long operations;
+    private long firstShortGrant = Long.MAX_VALUE;
+
+    /** A grant, with the number of operations that preceded its response. */
+    private record Granted(long position, boolean shortTtl) {}
 
     /** Returns the put that creates the lease's marker key. */
     static Put mark(long lease, String value) {
         return new Put(PREFIX + lease, value, lease, false);
     }
 
+    @Override
+    public void accept(Operation operation) {
+        if (operation.type() == Operation.Type.OK
+                && operation.f().equals(SHORT.f())
+                && StoreResponse.of(SHORT, operation.value()) instanceof LeaseResponse leased) {
+            boolean shortTtl = leased.seconds() <= SHORT.seconds();
+            firstShortGrant = shortTtl ? Math.min(firstShortGrant, operations) : firstShortGrant;
+            recent.put(leased.lease(), new Granted(operations, shortTtl));
+            if (recent.size() > MAX_GRANTS) {
+                recent.remove(recent.keySet().iterator().next());
+            }
+        }
+        operations++;
+    }
+
     /**
      * Polls until the marker keys are gone. Reads alternate with lease grants, whose responses carry the term and so
      * show the checker that the leader did not change.
      */
-    static Generator awaitExpiry(History main) {
-        Set<Long> leases = grantedEarly(main);
-        if (leases.isEmpty()) {
+    @Override
+    public Generator generator() {
+        if (firstShortGrant >= operations / 2) {
             return Generators.nothing();
         }
         Generator polling = Generators.unfold(true, (reads, random) -> {
@@ -59,28 +84,18 @@ final class AbandonedLeases {
             return Task.of(request.f(), request.json()).then(!reads);
         });
         return Generators.timeLimit(
-                EXPIRY_TIMEOUT,
-                Generators.until(
-                        completion -> allExpired(leases, completion), Generators.delay(POLL_INTERVAL, polling)));
+                EXPIRY_TIMEOUT, Generators.until(this::allExpired, Generators.delay(POLL_INTERVAL, polling)));
     }
 
-    private static Set<Long> grantedEarly(History main) {
-        Set<Long> leases = new HashSet<>();
-        for (Operation operation : main.operations().subList(0, main.size() / 2)) {
-            if (operation.type() == Operation.Type.OK
-                    && operation.f().equals(SHORT.f())
-                    && StoreResponse.of(SHORT, operation.value()) instanceof LeaseResponse leased
-                    && leased.seconds() <= SHORT.seconds()) {
-                leases.add(leased.lease());
-            }
-        }
-        return leases;
+    private boolean awaited(long lease) {
+        Granted grant = recent.get(lease);
+        return grant == null || (grant.shortTtl() && grant.position() < operations / 2);
     }
 
-    private static boolean allExpired(Set<Long> leases, Operation completion) {
+    private boolean allExpired(Operation completion) {
         return completion.type() == Operation.Type.OK
                 && completion.f().equals(ALL.f())
                 && StoreResponse.of(ALL, completion.value()) instanceof GetResult found
-                && found.entries().stream().noneMatch(entry -> leases.contains(entry.lease()));
+                && found.entries().stream().noneMatch(entry -> awaited(entry.lease()));
     }
 }

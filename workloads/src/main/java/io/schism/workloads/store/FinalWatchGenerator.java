@@ -1,6 +1,5 @@
 package io.schism.workloads.store;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
@@ -9,6 +8,7 @@ import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreResponse;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
@@ -16,15 +16,17 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Generates the final phase of the {@code store} workload. Writes a sentinel key, watches each node from revision 1 up
- * to the sentinel's revision, and then reads all keys from each node at that revision. If a node has compacted, its
- * watch resumes after the last revision already observed.
+ * Generates the final phase of the {@code store} workload. Writes a sentinel key, watches the last
+ * {@link KnownState#MAX_LOOKBACK} revisions up to the sentinel's on each node, and then reads all keys from each node
+ * at that revision. If a node has compacted, its watch resumes after the last revision already observed.
  */
 final class FinalWatchGenerator implements Generator {
     private static final KeyRange ALL = new KeyRange("!", "~");
@@ -54,9 +56,10 @@ final class FinalWatchGenerator implements Generator {
      */
     private record WatchProgress(long from, int process, int failures, long notBefore) {}
 
-    FinalWatchGenerator(int nodes, StoreCapabilities store, History before) {
-        this(nodes, store, deliveredRevision(before), 0, -1, 0, new WatchProgress[nodes], 0);
-        Arrays.fill(progressByNode, new WatchProgress(1, -1, 0, 0));
+    private FinalWatchGenerator(int nodes, StoreCapabilities store, long observedRevision) {
+        this(nodes, store, observedRevision, 0, -1, 0, new WatchProgress[nodes], 0);
+        Arrays.fill(
+                progressByNode, new WatchProgress(Math.max(1, observedRevision - KnownState.MAX_LOOKBACK), -1, 0, 0));
     }
 
     private FinalWatchGenerator(
@@ -78,23 +81,37 @@ final class FinalWatchGenerator implements Generator {
         this.notBefore = notBefore;
     }
 
-    /** Returns the revision up to which the history's watches delivered every event. */
-    private static long deliveredRevision(History history) {
-        long observedRevision = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (operation.type() != Operation.Type.OK || !operation.f().equals("changes")) {
-                continue;
+    /** Returns a final phase that tracks the revision up to which the main phase's watches delivered every event. */
+    static FinalPhase phase(int nodes, StoreCapabilities store) {
+        return new FinalPhase() {
+            private final Map<Integer, Changes> polls = new HashMap<>();
+            private long observedRevision;
+
+            @Override
+            public void accept(Operation operation) {
+                if (!operation.f().equals("changes")) {
+                    return;
+                }
+                if (operation.type() == Operation.Type.INVOKE) {
+                    polls.put(operation.process(), (Changes) StoreRequest.of(operation.f(), operation.value()));
+                    return;
+                }
+                Changes request = polls.remove(operation.process());
+                if (request != null
+                        && request.watched() == null
+                        && request.from() <= observedRevision + 1
+                        && operation.type() == Operation.Type.OK) {
+                    observedRevision = Math.max(
+                            observedRevision,
+                            StoreResponse.of(request, operation.value()).revision());
+                }
             }
-            Changes request = (Changes) StoreRequest.of(
-                    operation.f(), history.get(history.pairOf(i)).value());
-            if (request.watched() == null && request.from() <= observedRevision + 1) {
-                observedRevision = Math.max(
-                        observedRevision,
-                        StoreResponse.of(request, operation.value()).revision());
+
+            @Override
+            public Generator generator() {
+                return new FinalWatchGenerator(nodes, store, observedRevision);
             }
-        }
-        return observedRevision;
+        };
     }
 
     @Override

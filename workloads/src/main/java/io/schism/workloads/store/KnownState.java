@@ -1,6 +1,7 @@
 package io.schism.workloads.store;
 
 import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreResponse;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class KnownState {
     /** The number of keys shared by all clients. */
     static final int KEYS = 12;
+
+    /** How many revisions a watch may start behind the latest delivered one, so that the checker still holds them. */
+    static final int MAX_LOOKBACK = Replay.WINDOW_REVISIONS * 4 / 5;
 
     final StoreCapabilities store;
 
@@ -211,6 +215,11 @@ final class KnownState {
     /** Returns the highest revision up to which at least one node's watch has delivered every event. */
     long delivered() {
         return Arrays.stream(from).max().orElse(1) - 1;
+    }
+
+    /** Returns the oldest revision from which a watch may start. */
+    long oldestWatchable() {
+        return Math.max(1, delivered() - MAX_LOOKBACK);
     }
 
     /** Returns the index of a shared key, or -1 for any other key. */

@@ -228,7 +228,7 @@ final class StoreGenerator implements Generator {
         int node = client % nodes;
         StoreRequest request =
                 switch (role(client)) {
-                    case FULL_WATCHER -> new Changes(after.from[node], false);
+                    case FULL_WATCHER -> watchAll(after, node);
                     case FILTERED_WATCHER -> watch(after, client, random);
                     case FUTURE_WATCHER -> lookAhead(after, node, random);
                     case PAST_WATCHER -> lookBack(after, context.time(), random);
@@ -244,6 +244,14 @@ final class StoreGenerator implements Generator {
                 new StoreGenerator(options, sizes, after));
     }
 
+    /** Continues the node's watch of all keys. One that is far behind skips events that other nodes have delivered. */
+    private static Changes watchAll(KnownState after, int node) {
+        if (after.from[node] < after.oldestWatchable()) {
+            after.from[node] = after.delivered() - KnownState.MAX_LOOKBACK / 2;
+        }
+        return new Changes(after.from[node], false);
+    }
+
     private static Get probeRead(KnownState after, int node) {
         after.lastReadRevision[node] = after.revision;
         return new Get(KnownState.key(0));
@@ -255,10 +263,12 @@ final class StoreGenerator implements Generator {
      */
     private Changes watch(KnownState after, int client, RandomGenerator random) {
         Changes next = after.clients[client].watch();
-        return next != null && random.nextInt(20) > 0
+        return next != null && random.nextInt(20) > 0 && next.from() >= after.oldestWatchable()
                 ? next
                 : new Changes(
-                        Math.max(1 + after.compacted, after.from[client % nodes] - 1 - random.nextInt(50)),
+                        Math.max(
+                                Math.max(1 + after.compacted, after.oldestWatchable()),
+                                after.from[client % nodes] - 1 - random.nextInt(50)),
                         new RandomRequests(after, random, options, sizes).watched());
     }
 
@@ -308,7 +318,10 @@ final class StoreGenerator implements Generator {
         }
         boolean all = after.compacted > 0 && random.nextBoolean();
         return new Changes(
-                all ? after.compacted : Math.max(1 + after.compacted, after.delivered() - random.nextInt(300)), true);
+                all
+                        ? Math.max(after.compacted, after.oldestWatchable())
+                        : Math.max(1 + after.compacted, after.delivered() - random.nextInt(300)),
+                true);
     }
 
     /** Watches from a future revision, and picks a new one once the store has reached it. */

@@ -2,8 +2,8 @@ package io.schism.workloads.store;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.replay.Replay;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -98,14 +98,21 @@ public final class StoreWorkload implements SessionWorkload {
         return ScaleParameters.of(options.seed()).json();
     }
 
-    /** Waits for abandoned leases to expire, then collects the full event log and the final state from every node. */
+    /** Waits for abandoned leases to expire, then collects the recent events and the final state from every node. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
+    public FinalPhase finalPhase(WorkloadOptions options) {
         StoreCapabilities store = StoreCapabilities.of(options);
-        return store.watches()
-                ? Generators.phases(
-                        AbandonedLeases.awaitExpiry(main), new FinalWatchGenerator(options.nodes(), store, main))
-                : FinalWatchGenerator.readLatest(options.nodes(), store);
+        if (!store.watches()) {
+            return FinalPhase.of(FinalWatchGenerator.readLatest(options.nodes(), store));
+        }
+        FinalPhase leases = new AbandonedLeases();
+        FinalPhase watches = FinalWatchGenerator.phase(options.nodes(), store);
+        return FinalPhase.of(
+                operation -> {
+                    leases.accept(operation);
+                    watches.accept(operation);
+                },
+                () -> Generators.phases(leases.generator(), watches.generator()));
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.schism.workloads.txn;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.txn.IsolationOptions;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.checkers.txn.RwRegister;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
@@ -134,10 +134,9 @@ public final class TransactionWorkload implements SessionWorkload {
 
     /** Reads all keys in read-only transactions of the maximum length used in the main phase. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FINAL_READS.generator(
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FINAL_READS.phase(
                 options,
-                main,
                 options.transactions().longest(),
                 keys -> Task.of(
                         "txn",

@@ -2,7 +2,6 @@ package io.schism.workloads.watch;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.StoreRequest.Delete;
@@ -12,6 +11,7 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.watch.Watch;
 import io.schism.workloads.ConditionalChecker;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -95,10 +95,10 @@ public final class WatchWorkload implements SessionWorkload {
 
     /** Makes every thread watch until it has caught up with the store's current revision. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.eachThread(Generators.until(
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(Generators.eachThread(Generators.until(
                 WatchConvergenceChecker::hasCaughtUp,
-                Generators.limit(FINAL_ATTEMPTS, Generators.always(watch(true)))));
+                Generators.limit(FINAL_ATTEMPTS, Generators.always(watch(true))))));
     }
 
     private static Task watch(boolean last) {

@@ -7,6 +7,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Leases;
@@ -87,7 +88,9 @@ public final class SimulatedRun {
         simulation.drive(workload.pacedGenerator(options));
         History main = History.of(simulation.history);
         cluster.endMainPhase();
-        simulation.drive(workload.finalGenerator(options, main));
+        FinalPhase finalPhase = workload.finalPhase(options);
+        main.operations().forEach(finalPhase::accept);
+        simulation.drive(finalPhase.generator());
         return History.of(simulation.history);
     }
 

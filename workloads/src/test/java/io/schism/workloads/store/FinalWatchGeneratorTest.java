@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
@@ -36,6 +37,23 @@ class FinalWatchGeneratorTest {
                 .update(context, new Operation(1, time, 0, outcome.type(), f, null, outcome.value(), outcome.error()));
     }
 
+    private static Generator finalWatches(History main) {
+        FinalPhase phase = FinalWatchGenerator.phase(
+                1, StoreCapabilities.of(WorkloadOptions.builder().build()));
+        main.operations().forEach(phase::accept);
+        return phase.generator();
+    }
+
+    @Test
+    void rewatchesOnlyRevisionsThatTheCheckerStillHolds() {
+        History before = History.of(
+                List.of(changes(Operation.Type.INVOKE, "from", 1), changes(Operation.Type.OK, "at", 1_000_000)));
+
+        Generator written = after(finalWatches(before), 0, Outcome.ok(Map.of("at", 1_000_001L)));
+
+        assertThat(nextRequest(written, SECOND)).isEqualTo(Map.of("from", 992_000L, "until", 1_000_001L));
+    }
+
     @Test
     void resumesAfterDeliveredEventsWhenNodeHasCompacted() {
         // Given that events were delivered up to revision 6, and then from revision 8
@@ -44,11 +62,7 @@ class FinalWatchGeneratorTest {
                 changes(Operation.Type.OK, "at", 6),
                 changes(Operation.Type.INVOKE, "from", 8),
                 changes(Operation.Type.OK, "at", 9)));
-        Generator written = after(
-                new FinalWatchGenerator(
-                        1, StoreCapabilities.of(WorkloadOptions.builder().build()), before),
-                0,
-                Outcome.ok(Map.of("at", 12L)));
+        Generator written = after(finalWatches(before), 0, Outcome.ok(Map.of("at", 12L)));
         assertThat(nextRequest(written, SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
 
         // When the node has compacted the first events, or times out

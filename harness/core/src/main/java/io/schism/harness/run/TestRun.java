@@ -28,6 +28,7 @@ import io.schism.nemesis.target.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Context;
@@ -243,8 +244,9 @@ public final class TestRun {
                 return;
             }
             progress.enter(Phase.FINAL_READS);
-            Generator finalReads =
-                    workload.finalGenerator(options, log.recorder().history());
+            FinalPhase finalPhase = workload.finalPhase(options);
+            log.recorder().history().operations().forEach(finalPhase::accept);
+            Generator finalReads = finalPhase.generator();
             long startNanos = System.nanoTime();
             verdict.phaseEnded(
                     workloadEngine.run(Generators.timeLimit(FINAL_READS_TIMEOUT, finalReads)),

@@ -3,10 +3,10 @@ package io.schism.harness.system.maelstrom.workload;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.echo.Echo;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
@@ -46,8 +46,9 @@ final class EchoWorkload implements MaelstromWorkload {
 
     /** Sends one last request to every node, to check that it still responds. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return FinalReads.onEveryNode(List.of(Task.of("echo", "Please echo once more")), options.nodes());
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(
+                FinalReads.onEveryNode(List.of(Task.of("echo", "Please echo once more")), options.nodes()));
     }
 
     @Override

@@ -10,12 +10,14 @@ import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema.FieldType;
 import io.schism.workloads.ConditionalChecker;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,10 +68,13 @@ record GrowOnlySetWorkload(String name, String type, String elementField, String
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        Set<Object> known = ConvergentSet.known(main);
-        return ConvergenceReads.of(
-                options.nodes(), value -> value instanceof Set<?> elementsRead && elementsRead.containsAll(known));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        List<Operation> main = new ArrayList<>();
+        return FinalPhase.of(main::add, () -> {
+            Set<Object> known = ConvergentSet.known(History.of(main));
+            return ConvergenceReads.of(
+                    options.nodes(), value -> value instanceof Set<?> elementsRead && elementsRead.containsAll(known));
+        });
     }
 
     @Override

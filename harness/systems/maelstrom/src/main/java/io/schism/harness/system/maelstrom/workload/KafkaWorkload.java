@@ -2,13 +2,13 @@ package io.schism.harness.system.maelstrom.workload;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.log.ReplicatedLog;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.harness.system.maelstrom.bus.NodeClient.NodeResponse;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema.FieldType;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -69,16 +69,17 @@ final class KafkaWorkload implements MaelstromWorkload {
 
     /** Polls all logs on every node from the beginning, until a poll returns no messages. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
+    public FinalPhase finalPhase(WorkloadOptions options) {
         Generator polls = Generators.until(
                 poll -> poll.value() instanceof Map<?, ?> logs
                         && logs.values().stream().allMatch(log -> log instanceof List<?> list && list.isEmpty()),
                 Generators.limit(2_000, Generators.always(Task.of("poll", null))));
         Generator readAll =
                 Generators.eachThread(Generators.sequence(Generators.once(Task.of("assign", FROM_START)), polls));
-        return options.concurrency() > options.nodes()
-                ? Generators.reserve(options.nodes(), readAll, Generators.nothing())
-                : readAll;
+        return FinalPhase.of(
+                options.concurrency() > options.nodes()
+                        ? Generators.reserve(options.nodes(), readAll, Generators.nothing())
+                        : readAll);
     }
 
     @Override

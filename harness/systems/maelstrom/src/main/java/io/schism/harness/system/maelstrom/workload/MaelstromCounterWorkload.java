@@ -8,12 +8,14 @@ import io.schism.checkers.history.Operation;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema.FieldType;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,9 +57,12 @@ record MaelstromCounterWorkload(String name, int minDelta) implements MaelstromW
     }
 
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        LongPredicate isValidSum = ConvergentCounter.validSums(main);
-        return ConvergenceReads.of(options.nodes(), value -> value instanceof Long sum && isValidSum.test(sum));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        List<Operation> main = new ArrayList<>();
+        return FinalPhase.of(main::add, () -> {
+            LongPredicate isValidSum = ConvergentCounter.validSums(History.of(main));
+            return ConvergenceReads.of(options.nodes(), value -> value instanceof Long sum && isValidSum.test(sum));
+        });
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.schism.harness.system.maelstrom.workload;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.lock.MutualExclusion;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.harness.system.maelstrom.bus.ResponseSchema;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -56,8 +56,8 @@ final class MutexWorkload implements MaelstromWorkload {
 
     /** Lets every client acquire and release the lock one last time. */
     @Override
-    public Generator finalGenerator(WorkloadOptions options, History main) {
-        return Generators.timeLimit(FINAL_PHASE_TIMEOUT, Generators.eachThread(acquireAndRelease()));
+    public FinalPhase finalPhase(WorkloadOptions options) {
+        return FinalPhase.of(Generators.timeLimit(FINAL_PHASE_TIMEOUT, Generators.eachThread(acquireAndRelease())));
     }
 
     @Override
