@@ -42,5 +42,10 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-local</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 </project>

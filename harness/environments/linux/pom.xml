@@ -32,6 +32,12 @@
       <groupId>com.github.serceman</groupId>
       <artifactId>jnr-fuse</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <!-- Only environments that package nodes write archives; they declare it themselves. -->
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

@@ -32,6 +32,17 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-support</artifactId>
     </dependency>
+    <dependency>
+      <!-- Only the command needs it, and only the command line loads the command. -->
+      <groupId>io.schism</groupId>
+      <artifactId>schism-cli</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

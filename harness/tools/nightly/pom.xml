@@ -38,10 +38,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-docker</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-core</artifactId>
     </dependency>
     <dependency>
@@ -64,6 +60,11 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-etcd</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-local</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -22,7 +22,7 @@ import java.util.Set;
  * The controls are thread-safe.
  */
 public interface Environment extends AutoCloseable {
-    /** Returns {@code local}, {@code docker} or {@code ssh}. */
+    /** Returns the name that {@code --env} accepts, such as {@code local}. */
     String name();
 
     /** Returns the initial nodes, sorted by name. */

@@ -56,6 +56,11 @@ public interface Binaries {
         return Map.of();
     }
 
+    /** Returns the environment variables with which the provider finds its {@link #harnessImageBinaries} in the image. */
+    default Map<String, String> harnessImageVariables() {
+        return Map.of();
+    }
+
     /** Returns the provider's implementation, or one that rejects every value of {@code --binary}. */
     static Binaries of(DatabaseProvider provider) {
         return provider instanceof Binaries binaries

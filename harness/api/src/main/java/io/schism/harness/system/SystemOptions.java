@@ -1,5 +1,6 @@
 package io.schism.harness.system;
 
+import io.schism.harness.environment.ContainerImages;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
  * @param settings the values given with {@code --set}
  * @param program the value of {@code --binary}, which each system interprets in its own way
  * @param workload the workload name; empty if the system is not created for a run
- * @param containers whether nodes run in containers
+ * @param containers the images of the engine if nodes run in containers, otherwise empty
  * @param image the container image of the nodes, if the user specified one
  * @param versionsChange whether a fault of this run upgrades or downgrades nodes
  * @param progress receives one-line progress messages about slow steps
@@ -21,7 +22,7 @@ public record SystemOptions(
         Map<String, String> settings,
         Optional<String> program,
         String workload,
-        boolean containers,
+        Optional<ContainerImages> containers,
         Optional<String> image,
         boolean versionsChange,
         Consumer<String> progress) {
@@ -33,7 +34,7 @@ public record SystemOptions(
     public SystemOptions(
             Map<String, String> settings,
             Optional<String> program,
-            boolean containers,
+            Optional<ContainerImages> containers,
             Optional<String> image,
             Consumer<String> progress) {
         this(settings, program, "", containers, image, false, progress);
@@ -41,6 +42,6 @@ public record SystemOptions(
 
     /** Returns options for local nodes with the given settings and optional binary. */
     public static SystemOptions local(Map<String, String> settings, Optional<String> program) {
-        return new SystemOptions(settings, program, false, Optional.empty(), line -> {});
+        return new SystemOptions(settings, program, Optional.empty(), Optional.empty(), line -> {});
     }
 }

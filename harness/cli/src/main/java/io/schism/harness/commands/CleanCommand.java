@@ -3,14 +3,11 @@ package io.schism.harness.commands;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
-import io.schism.harness.disk.FuseMounts;
+import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
-import io.schism.harness.environment.docker.DockerCleanup;
-import io.schism.harness.environment.docker.DockerEngine;
-import io.schism.harness.environment.local.cgroup.ControlGroupCleanup;
-import io.schism.harness.environment.process.SearchPath;
-import io.schism.harness.environment.ssh.SshHosts;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.run.RunConfiguration;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -58,55 +55,41 @@ final class CleanCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
+        if (!hosts.isEmpty()) {
+            validateHosts();
+        }
         List<String> messages = new ArrayList<>();
-        for (Path mount : FuseMounts.all()) {
-            // Mount points have the form RUN/disks/NODE.
-            int names = mount.getNameCount();
-            if (names > 2 && isSelected(mount.getName(names - 3))) {
-                messages.add(
-                        FuseMounts.detach(mount)
-                                ? "unmounted " + mount
-                                : mount + " is still mounted; umount -l " + mount);
+        List<String> skipped = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
+        for (EnvironmentProvider environment : plugins().environments()) {
+            try {
+                environment.clean(run, hosts, messages::add).ifPresent(skipped::add);
+            } catch (EnvironmentException e) {
+                failures.add(String.valueOf(e.getMessage()));
             }
         }
-        messages.addAll(ControlGroupCleanup.ofThisMachine().remove(run));
-        messages.addAll(SshHosts.clean(hosts));
-        Optional<String> unreachable = DockerEngine.unsupportedReason();
-        Optional<String> failure = unreachable.isEmpty() ? removeContainers(messages) : Optional.empty();
         messages.addAll(nodeData());
         if (run.isEmpty()) {
             messages.addAll(ScratchFiles.removeOrphans()); // file names do not identify the run
         }
         messages.forEach(out::println);
-        if (messages.isEmpty() && failure.isEmpty()) {
-            out.println(unreachable.isEmpty() ? "nothing to clean up" : "nothing to clean up outside containers");
+        skipped.forEach(out::println);
+        if (messages.isEmpty() && failures.isEmpty()) {
+            out.println(skipped.isEmpty() ? "nothing to clean up" : "nothing to clean up elsewhere");
         }
-        unreachable.ifPresent(reason -> out.println(
-                "containers were not checked: " + (isDockerInstalled() ? reason : "Docker is not installed")));
         out.flush();
-        if (failure.isPresent()) {
-            throw new EnvironmentException(failure.get());
+        if (!failures.isEmpty()) {
+            throw new EnvironmentException(String.join("; ", failures));
         }
         return ExitCode.VALID.number();
     }
 
-    /** Removes what runs left in Docker; returns the reason if that fails. */
-    private Optional<String> removeContainers(List<String> messages) {
+    private void validateHosts() {
         try {
-            new DockerCleanup(DockerEngine.connect())
-                    .remove(run.map(DockerCleanup::name))
-                    .forEach(resource -> messages.add("removed " + resource));
-            return Optional.empty();
-        } catch (EnvironmentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            RunConfiguration.checkHosts(plugins(), plugins().environmentForHosts(), hosts, hosts.size());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Returns whether Docker is installed. An unreachable daemon may still hold leftovers of a run. */
-    private static boolean isDockerInstalled() {
-        return System.getenv("DOCKER_HOST") != null
-                || SearchPath.find("dockerd").isPresent()
-                || SearchPath.find("docker").isPresent();
     }
 
     /**

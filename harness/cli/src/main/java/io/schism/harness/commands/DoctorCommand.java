@@ -6,7 +6,8 @@ import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.DoctorCheck;
-import io.schism.harness.environment.ssh.SshHosts;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class DoctorCommand extends Subcommand {
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
+            description = "Binary of the system: a path, a name on the PATH, or a version such as 3.5.")
     private @Nullable String program;
 
     @Option(
@@ -57,16 +57,16 @@ final class DoctorCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        if (environment != null || !hosts.isEmpty()) {
-            validateEnvironment();
-        }
+        List<EnvironmentProvider> selected = selectedEnvironments();
         Doctor doctor = new Doctor(plugins(), Optional.ofNullable(program), hosts);
-        List<DoctorCheck> machine = hosts.isEmpty() ? doctor.machine() : SshHosts.check(hosts);
+        List<DoctorCheck> machine =
+                hosts.isEmpty() ? doctor.machine() : selected.get(0).check(hosts);
         if (json) {
             print(out, hosts.isEmpty() ? "this machine" : "machines", machine);
         } else {
             machine.forEach(finding -> out.print(line(finding)));
-            String machines = hosts.isEmpty() ? "" : " --env ssh --hosts " + String.join(",", hosts);
+            String machines =
+                    hosts.isEmpty() ? "" : " --env " + selected.get(0).name() + " --hosts " + String.join(",", hosts);
             out.println(
                     all
                             ? ""
@@ -74,7 +74,7 @@ final class DoctorCommand extends Subcommand {
         }
         out.flush();
         if (all) {
-            Map<String, List<DoctorCheck>> faults = faults(doctor, machine);
+            Map<String, List<DoctorCheck>> faults = faults(doctor, selected, machine);
             if (json) {
                 for (Map.Entry<String, List<DoctorCheck>> target : faults.entrySet()) {
                     print(out, target.getKey(), target.getValue());
@@ -84,28 +84,38 @@ final class DoctorCommand extends Subcommand {
             }
             out.flush();
         }
-        // A failed check of a named SSH host is an error. A failed check of this machine is not, because it may concern
+        // A failed check of a named host is an error. A failed check of this machine is not, because it may concern
         // an optional feature.
         boolean usable = hosts.isEmpty() || machine.stream().allMatch(DoctorCheck::passed);
         return (usable ? ExitCode.VALID : ExitCode.HARNESS).number();
     }
 
-    private void validateEnvironment() {
+    /** Returns the environment of {@code --hosts}, or else all that run nodes on this machine. */
+    private List<EnvironmentProvider> selectedEnvironments() {
         try {
-            var unused = RunConfiguration.builder()
-                    .plugins(plugins())
-                    .environment(Objects.requireNonNullElse(environment, "ssh"))
-                    .hosts(hosts)
-                    .build();
+            if (environment != null || !hosts.isEmpty()) {
+                EnvironmentProvider named = environment == null
+                        ? plugins().environmentForHosts()
+                        : plugins().environment(environment);
+                RunConfiguration.checkHosts(plugins(), named, hosts, hosts.size());
+                if (!hosts.isEmpty()) {
+                    return List.of(named);
+                }
+            }
+            return plugins().environments().stream()
+                    .filter(provider -> provider.placement() != Placement.HOSTS)
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
     /** Returns the availability of every fault, by environment and system. */
-    private Map<String, List<DoctorCheck>> faults(Doctor doctor, List<DoctorCheck> machine) {
+    private Map<String, List<DoctorCheck>> faults(
+            Doctor doctor, List<EnvironmentProvider> environments, List<DoctorCheck> machine) {
         Map<String, List<DoctorCheck>> faults = new LinkedHashMap<>();
-        for (String target : hosts.isEmpty() ? List.of("local", "docker") : List.of("ssh")) {
+        for (EnvironmentProvider provider : environments) {
+            String target = provider.name();
             boolean available = hosts.isEmpty()
                     ? machine.stream().anyMatch(finding -> finding.name().equals(target) && finding.passed())
                     : machine.stream().allMatch(DoctorCheck::passed);

@@ -35,14 +35,14 @@ import java.util.function.Consumer;
  * @param json whether to print one JSON object per run
  * @param maxRuns the maximum number of runs
  */
-record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
+public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
     private static final int SEED_BOUND = 1_000_000;
     private static final String SEED = "--seed";
     private static final String REPEAT = "--repeat";
     /** Options that apply to the series rather than to a single run. */
     private static final Set<String> SERIES_OPTIONS = Set.of(REPEAT, "--test-count", SEED);
 
-    RunSeries {
+    public RunSeries {
         if (maxRuns < 1) {
             throw new UsageException(REPEAT + " (" + maxRuns + ") must be at least 1");
         }
@@ -57,7 +57,7 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
      * @return the numeric value of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run
      *     was invalid
      */
-    int execute(RunOptions options, List<String> commandLine, boolean seeded, Consumer<RunConfiguration> check) {
+    public int execute(RunOptions options, List<String> commandLine, boolean seeded, Consumer<RunConfiguration> check) {
         try {
             long seed = seeded ? options.build().seed() : new SecureRandom().nextInt(SEED_BOUND);
             AtomicBoolean stopped = new AtomicBoolean();

@@ -3,6 +3,7 @@ package io.schism.harness.commands;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.results.report.CommandLine;
@@ -62,13 +63,13 @@ final class TestCommand extends Subcommand {
             }
         }
         String environmentOption = "--env " + configuration.environment();
-        if (!configuration.environment().equals("local")) {
+        if (configuration.placement() != Placement.PROCESSES) {
             reject(
                     "--keep-data",
                     environmentOption,
                     "node data is removed with the nodes; only --env local can keep it");
         }
-        if (!configuration.environment().equals("docker")) {
+        if (configuration.placement() != Placement.CONTAINERS) {
             reject("--image", environmentOption, "only --env docker runs nodes from an image");
         }
     }

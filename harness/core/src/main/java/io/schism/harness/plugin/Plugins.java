@@ -1,5 +1,7 @@
 package io.schism.harness.plugin;
 
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.Spelling;
 import io.schism.harness.system.SystemWorkloads;
@@ -15,10 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The registry of the plug-ins that one class loader provides: systems, faults and any other service listed in
+ * The registry of the plug-ins that one class loader provides: systems, environments, faults and any other service listed in
  * {@code META-INF/services}. Immutable. The command line creates one registry and passes it to everything that looks up
  * a plug-in by name.
  */
@@ -82,6 +85,55 @@ public final class Plugins {
      */
     public FaultCatalog faults() {
         return FaultCatalog.standardWith(faultProviders);
+    }
+
+    /** Returns the environments, ordered by {@link Placement} and name. The first one is the default. */
+    public List<EnvironmentProvider> environments() {
+        return services(EnvironmentProvider.class).stream()
+                .sorted(Comparator.comparing(EnvironmentProvider::placement).thenComparing(EnvironmentProvider::name))
+                .toList();
+    }
+
+    /**
+     * Returns the environment that {@code --hosts} implies.
+     *
+     * @throws IllegalArgumentException if no installed environment runs nodes on hosts
+     */
+    public EnvironmentProvider environmentForHosts() {
+        return environments().stream()
+                .filter(provider -> provider.placement() == Placement.HOSTS)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "no installed environment runs nodes on other hosts; omit --hosts"));
+    }
+
+    /**
+     * Returns the environment to use when {@code --env} is omitted.
+     *
+     * @throws IllegalArgumentException if there is no environment
+     */
+    public EnvironmentProvider defaultEnvironment() {
+        return environments().stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "no environment is installed; add io.schism:schism-local to the class path"));
+    }
+
+    /**
+     * Returns the environment with the given name.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the installed environments
+     */
+    public EnvironmentProvider environment(String name) {
+        List<EnvironmentProvider> all = environments();
+        return all.stream()
+                .filter(provider -> provider.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("--env (" + name + ") is unknown or not installed; use "
+                        + all.stream()
+                                .map(EnvironmentProvider::name)
+                                .collect(Collectors.joining(", "))
+                                .replaceFirst(", (?=[^,]*$)", " or ")));
     }
 
     /** Returns all systems: the default, the other installed ones by name, and then the {@link #userSystems}. */

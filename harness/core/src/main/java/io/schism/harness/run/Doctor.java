@@ -1,14 +1,10 @@
 package io.schism.harness.run;
 
-import io.schism.harness.clock.VdsoProbe;
-import io.schism.harness.disk.NodeDisks;
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
-import io.schism.harness.environment.docker.DockerEngine;
-import io.schism.harness.environment.docker.DockerEngine.EngineLimits;
-import io.schism.harness.environment.local.cgroup.ControlGroups;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
@@ -17,7 +13,6 @@ import io.schism.harness.system.SystemOptions;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +41,7 @@ public final class Doctor {
         this(plugins, program, List.of());
     }
 
-    /** Creates a doctor that also checks the given hosts of the {@code ssh} environment. */
+    /** Creates a doctor that also checks the given hosts of an environment that uses hosts. */
     public Doctor(Plugins plugins, Optional<String> program, List<String> hosts) {
         this.plugins = plugins;
         this.program = Objects.requireNonNull(program, "program");
@@ -61,10 +56,10 @@ public final class Doctor {
         List<Callable<List<DoctorCheck>>> checks = new ArrayList<>();
         checks.add(() -> List.of(new DoctorCheck("machine", true, Version.ofMachine())));
         plugins.systems().forEach(type -> checks.add(() -> system(type)));
-        checks.add(Doctor::local);
-        checks.add(Doctor::disks);
-        checks.add(Doctor::docker);
-        // The checks wait for processes or for Docker, so they run in parallel.
+        plugins.environments().stream()
+                .filter(provider -> provider.placement() != Placement.HOSTS)
+                .forEach(provider -> checks.add(() -> provider.check(List.of())));
+        // The checks wait for processes or for a container engine, so they run in parallel.
         ExecutorService executor = Executors.newFixedThreadPool(checks.size());
         try {
             List<DoctorCheck> findings = new ArrayList<>();
@@ -89,7 +84,7 @@ public final class Doctor {
      * entry names the one in use. Returns a single failed check with the reason if the environment cannot create nodes
      * of this system.
      *
-     * @param environment {@code local}, {@code docker} or {@code ssh}
+     * @param environment the name of the environment
      * @param name the name of the system
      */
     public List<DoctorCheck> faults(String environment, String name) {
@@ -97,7 +92,7 @@ public final class Doctor {
                 .plugins(plugins)
                 .environment(environment)
                 .system(name);
-        if (environment.equals("ssh")) {
+        if (!hosts.isEmpty()) {
             run.hosts(hosts);
         } else {
             run.nodes(5);
@@ -114,7 +109,7 @@ public final class Doctor {
                         cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
                 Stream<DoctorCheck> faults = plugins.faults().families().stream()
                         .flatMap(family -> family.variants().stream()
-                                .map(variant -> finding(
+                                .map(variant -> DoctorCheck.of(
                                         FaultLabel.of(family.name(), variant.name()),
                                         variant.unsupportedReason(controls),
                                         variant.summary())));
@@ -145,58 +140,6 @@ public final class Doctor {
         }
         findings.addAll(binaries.doctorChecks());
         return findings;
-    }
-
-    /** Checks support for local nodes, clock faults and cgroups. */
-    private static List<DoctorCheck> local() {
-        List<DoctorCheck> findings = new ArrayList<>();
-        findings.add(new DoctorCheck("local", true, "nodes can run as local processes"));
-        findings.add(finding("clocks", VdsoProbe.unsupportedReason(), "clock faults are supported"));
-        Map<String, List<String>> refusals =
-                ControlGroups.ofThisMachine("doctor").unsupportedReasons();
-        refusals.forEach((reason, controllers) -> findings.add(
-                new DoctorCheck("cgroups", false, "no " + String.join(", ", controllers) + ": " + reason)));
-        if (refusals.isEmpty()) {
-            findings.add(new DoctorCheck("cgroups", true, "freeze, memory and CPU faults are supported"));
-        }
-        return findings;
-    }
-
-    private static List<DoctorCheck> disks() throws IOException {
-        Path directory = null;
-        try {
-            directory = ScratchFiles.directory("doctor");
-            try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory, false)) {
-                return List.of(
-                        finding("disks", disks.lossUnsupportedReason(), "disk faults and power loss are supported"));
-            }
-        } finally {
-            delete(directory);
-        }
-    }
-
-    private static DoctorCheck finding(String name, Optional<String> refusal, String description) {
-        return new DoctorCheck(name, refusal.isEmpty(), refusal.orElse(description));
-    }
-
-    /** Checks that Docker is usable, and lists the features that are unavailable with its configuration. */
-    private static List<DoctorCheck> docker() {
-        Optional<String> refusal = DockerEngine.unsupportedReason();
-        if (refusal.isPresent()) {
-            return List.of(new DoctorCheck("docker", false, refusal.get()));
-        }
-        try {
-            DockerEngine engine = DockerEngine.connect();
-            EngineLimits limits = engine.limits();
-            List<DoctorCheck> findings = new ArrayList<>();
-            findings.add(new DoctorCheck(
-                    "docker", limits.clients().isEmpty(), limits.clients().orElseGet(engine::description)));
-            limits.mounts().ifPresent(reason -> findings.add(new DoctorCheck("docker disks", false, reason)));
-            limits.control().ifPresent(reason -> findings.add(new DoctorCheck("docker cgroups", false, reason)));
-            return findings;
-        } catch (EnvironmentException e) {
-            return List.of(new DoctorCheck("docker", false, String.valueOf(e.getMessage())));
-        }
     }
 
     private static void delete(@Nullable Path directory) {

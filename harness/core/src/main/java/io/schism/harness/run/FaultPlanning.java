@@ -2,6 +2,7 @@ package io.schism.harness.run;
 
 import io.schism.checkers.Formats;
 import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.system.Administration;
 import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.Database;
@@ -232,7 +233,7 @@ final class FaultPlanning {
      */
     @Nullable LaggingNode startLaggingNode(Controls controls, Workload workload) {
         return workload.probesForStaleReads()
-                        && configuration.environment().equals("local")
+                        && configuration.placement() == Placement.PROCESSES
                         && controls.nodes().size() > 1
                 ? LaggingNode.start(controls.network(), controls.nodes(), configuration.seed())
                 : null;

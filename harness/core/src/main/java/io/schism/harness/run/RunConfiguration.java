@@ -1,5 +1,8 @@
 package io.schism.harness.run;
 
+import io.schism.harness.environment.ContainerImages;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemOptions;
@@ -28,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * {@link RunOptions} documents each option.
  *
  * @param plugins the registry that provides the faults
- * @param environment {@code local}, {@code docker} or {@code ssh}
- * @param hosts the SSH destinations for the {@code ssh} environment
+ * @param environmentProvider the environment that runs the nodes
+ * @param hosts the machines of an environment that runs nodes on hosts
  * @param faults the faults, in the syntax of {@code --faults}
  * @param optionalFaults whether the run can be valid although a listed fault was never injected
  * @param targets the allowed fault targets; empty uses the default of {@code --intensity}
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public record RunConfiguration(
         Plugins plugins,
         DatabaseProvider system,
-        String environment,
+        EnvironmentProvider environmentProvider,
         List<String> hosts,
         int nodes,
         SessionWorkload selectedWorkload,
@@ -81,11 +84,9 @@ public record RunConfiguration(
      * @throws IllegalArgumentException if a value is not allowed; the message names the option
      */
     public RunConfiguration {
-        if (!List.of("local", "docker", "ssh").contains(environment)) {
-            throw new IllegalArgumentException("--env (" + environment + ") is unknown; use local, docker or ssh");
-        }
+
         hosts = List.copyOf(hosts);
-        checkHosts(environment, hosts, nodes);
+        checkHosts(plugins, environmentProvider, hosts, nodes);
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException(
                     "--nodes (" + nodes + ") must be between 1 and " + MAX_NODES + "; typical clusters have 3 or 5");
@@ -111,13 +112,16 @@ public record RunConfiguration(
     /**
      * Throws {@link IllegalArgumentException} if {@code --env}, {@code --hosts} and {@code --nodes} are inconsistent.
      */
-    public static void checkHosts(String environment, List<String> hosts, int nodes) {
-        if (environment.equals("ssh") == hosts.isEmpty()) {
+    public static void checkHosts(Plugins plugins, EnvironmentProvider environment, List<String> hosts, int nodes) {
+        boolean usesHosts = environment.placement() == Placement.HOSTS;
+        if (usesHosts && hosts.isEmpty()) {
             throw new IllegalArgumentException(
-                    hosts.isEmpty()
-                            ? "--env ssh requires --hosts, such as --hosts a,b,c"
-                            : "--hosts requires --env ssh, not --env " + environment
-                                    + "; use --env ssh or omit --hosts");
+                    "--env " + environment.name() + " requires --hosts, such as --hosts a,b,c");
+        }
+        if (!usesHosts && !hosts.isEmpty()) {
+            String remote = "--env " + plugins.environmentForHosts().name();
+            throw new IllegalArgumentException("--hosts requires " + remote + ", not --env " + environment.name()
+                    + "; use " + remote + " or omit --hosts");
         }
         for (String host : hosts) {
             if (!HOST.matcher(host).matches()) {
@@ -157,13 +161,21 @@ public record RunConfiguration(
         return plan.isEmpty() && faults.equals(ScenarioScheduler.ID);
     }
 
-    boolean inContainers() {
-        return environment.equals("docker");
+    /** Returns the name of the environment. */
+    public String environment() {
+        return environmentProvider.name();
+    }
+
+    /** Returns where the nodes run. */
+    public Placement placement() {
+        return environmentProvider.placement();
     }
 
     /** Returns the options for creating the system under test. */
     SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
-        return new SystemOptions(settings, program, workload(), inContainers(), image, changesVersions, progress);
+        Optional<ContainerImages> images =
+                environmentProvider instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
+        return new SystemOptions(settings, program, workload(), images, image, changesVersions, progress);
     }
 
     /**
@@ -173,7 +185,7 @@ public record RunConfiguration(
     public Map<String, @Nullable Object> toMap() {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
         map.put("system", system.name());
-        map.put("env", environment);
+        map.put("env", environment());
         map.put("hosts", hosts);
         map.put("nodes", nodes);
         map.put("workload", workload());

@@ -1,6 +1,7 @@
 package io.schism.harness.run;
 
 import io.schism.checkers.Formats;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.DatabaseProvider;
@@ -85,7 +86,7 @@ final class RunFacts {
             return;
         }
         List<String> ignored = new ArrayList<>();
-        if (!configuration.environment().equals("local")) {
+        if (configuration.placement() != Placement.PROCESSES) {
             ignored.add("--env " + configuration.environment());
         }
         if (configuration.nodes() != TestDefaults.of(type).defaultNodeCount()) {

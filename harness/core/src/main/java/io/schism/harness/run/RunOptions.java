@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemWorkloads;
@@ -41,8 +42,9 @@ public final class RunOptions {
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description = "Where nodes run: local (processes, default), docker, or ssh (with --hosts).")
-    private String environment = "local";
+            completionCandidates = EnvironmentNames.class,
+            description = "Where nodes run: ${COMPLETION-CANDIDATES} (default: the first).")
+    private @Nullable String environment;
 
     @Option(
             names = "--hosts",
@@ -142,7 +144,7 @@ public final class RunOptions {
             paramLabel = "N",
             description = {
                 "Concurrent clients, such as 10, or 2n for two per node (default: 4n).",
-                "The default is 2n for maelstrom and 32n for the store workload (128n with etcd)."
+                "The default is 2n for maelstrom and 32n for the store workload. Some systems use more."
             })
     private @Nullable String concurrency;
 
@@ -169,8 +171,8 @@ public final class RunOptions {
             names = "--binary",
             paramLabel = "PATH",
             description = {
-                "Program that nodes run: an etcd path or version (3.5), or a Maelstrom node.",
-                "For etcd the default is etcd on the PATH; doctor lists the installed versions."
+                "Program that nodes run: a path, or a version of the system (3.5).",
+                "The default depends on the system; doctor lists the installed versions."
             })
     private @Nullable String program;
 
@@ -180,8 +182,9 @@ public final class RunOptions {
     @Option(
             names = "--image",
             paramLabel = "NAME",
-            description = "Container image for the nodes (default: built from this machine, or etcd's published image "
-                    + "if etcd is not installed).")
+            description =
+                    "Container image for the nodes (default: built from this machine, or the system's published image "
+                            + "if it is not installed).")
     private @Nullable String image;
 
     @Option(
@@ -226,7 +229,7 @@ public final class RunOptions {
         return new RunConfiguration(
                 registry,
                 type,
-                environment,
+                environment == null ? registry.defaultEnvironment() : registry.environment(environment),
                 hosts,
                 count,
                 selectedWorkload,
@@ -456,6 +459,15 @@ public final class RunOptions {
         public Iterator<String> iterator() {
             return Plugins.installed().systems().stream()
                     .map(DatabaseProvider::name)
+                    .iterator();
+        }
+    }
+
+    private static final class EnvironmentNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Plugins.installed().environments().stream()
+                    .map(EnvironmentProvider::name)
                     .iterator();
         }
     }

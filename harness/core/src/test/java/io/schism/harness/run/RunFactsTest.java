@@ -20,13 +20,11 @@ import org.junit.jupiter.api.Test;
 class RunFactsTest {
     @Test
     void recordsTheImageThatTheSystemChose() {
-        RunConfiguration defaultImage = RunConfiguration.builder()
-                .system(new Published())
-                .environment("docker")
-                .build();
+        RunConfiguration defaultImage =
+                RunConfiguration.builder().system(new Published()).build();
+
         RunConfiguration explicitImage = RunConfiguration.builder()
                 .system(new Published())
-                .environment("docker")
                 .image("mine:1")
                 .build();
 

@@ -39,7 +39,7 @@ import java.util.function.LongSupplier;
 /**
  * Polls the status of every node once per second and compares the replicas at the end of the run. Nodes are polled in
  * parallel, each over its own connection and with a timeout. State hashes are taken only every few seconds, because
- * etcd reads all keys to compute one. Responses and failures are written to a file immediately. Not thread-safe.
+ * some systems read all keys to compute one. Responses and failures are written to a file immediately. Not thread-safe.
  */
 public final class ReplicaWatch implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(700);

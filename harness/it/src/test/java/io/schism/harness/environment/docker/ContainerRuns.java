@@ -3,9 +3,9 @@ package io.schism.harness.environment.docker;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.harness.Requires;
 import io.schism.harness.SharedCluster;
-import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
 import io.schism.harness.environment.docker.sidecar.ExecSession;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.environment.machine.MachineShell;
 import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.target.Node;
@@ -52,7 +52,7 @@ final class ContainerRuns {
     /** Returns options that run nodes from the given image, with the standard sidecars. */
     static DockerOptions options(String run, int nodes, String image, LocalImages images, Path logs) {
         return new DockerOptions(
-                run, nodes, image, images.sidecar(), LocalImages::inImage, logs, Optional.empty(), Optional.empty());
+                run, nodes, image, images.sidecar(), ImageSpec::inImage, logs, Optional.empty(), Optional.empty());
     }
 
     /** Returns the name of a node's sidecar container. */

@@ -2,8 +2,8 @@ package io.schism.harness.environment.docker;
 
 import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;

@@ -1,7 +1,7 @@
 package io.schism.harness.environment.docker;
 
-import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.Leadership;

@@ -3,8 +3,8 @@ package io.schism.harness.environment.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;

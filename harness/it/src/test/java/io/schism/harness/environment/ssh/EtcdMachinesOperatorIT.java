@@ -2,7 +2,7 @@ package io.schism.harness.environment.ssh;
 
 import io.schism.harness.Requires;
 import io.schism.harness.environment.Environment;
-import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.OperatorContract;
 import io.schism.harness.system.etcd.EtcdProvider;

@@ -5,8 +5,8 @@ import io.schism.checkers.Verdict;
 import io.schism.harness.bugs.Recognition;
 import io.schism.harness.campaign.RunProcess.Outcome;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.docker.DockerCleanup;
-import io.schism.harness.environment.docker.DockerEngine;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -303,20 +303,32 @@ public final class Campaign {
         return shards > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
     }
 
-    /** Removes the Docker resources of runs that lost contact with Docker, if Docker is reachable again. */
+    /** Removes the containers of runs that lost contact with their engine, if the engine is reachable again. */
     private void removeLeakedContainers() {
-        List<String> unknownDockerRuns = campaignDirectory.runs().stream()
-                .filter(run -> run.arguments().contains("docker") && run.verdict() == Verdict.UNKNOWN)
-                .map(run -> String.valueOf(Path.of(run.directory()).getFileName()))
-                .toList();
-        if (!unknownDockerRuns.isEmpty() && DockerEngine.unsupportedReason().isEmpty()) {
-            try {
-                DockerCleanup cleanup = new DockerCleanup(DockerEngine.connect());
-                unknownDockerRuns.forEach(run -> cleanup.remove(Optional.of(DockerCleanup.name(run)))
-                        .forEach(resource -> progress.accept("removed " + resource + ", leaked by " + run)));
-            } catch (EnvironmentException e) {
-                progress.accept(String.valueOf(e.getMessage()));
+        for (EnvironmentProvider environment : matrix.plugins().environments()) {
+            if (environment.placement() == Placement.CONTAINERS) {
+                removeLeakedContainers(environment);
             }
+        }
+    }
+
+    private void removeLeakedContainers(EnvironmentProvider environment) {
+        try {
+            for (CampaignRun run : campaignDirectory.runs()) {
+                String name = String.valueOf(Path.of(run.directory()).getFileName());
+                if (run.verdict() == Verdict.UNKNOWN
+                        && run.arguments().contains(environment.name())
+                        && environment
+                                .clean(
+                                        Optional.of(name),
+                                        List.of(),
+                                        line -> progress.accept(line + ", leaked by " + name))
+                                .isPresent()) {
+                    return;
+                }
+            }
+        } catch (EnvironmentException e) {
+            progress.accept(String.valueOf(e.getMessage()));
         }
     }
 

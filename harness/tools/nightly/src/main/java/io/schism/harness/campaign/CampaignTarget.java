@@ -3,6 +3,8 @@ package io.schism.harness.campaign;
 import io.schism.harness.campaign.Matrix.Entry;
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.system.Binaries;
@@ -156,12 +158,13 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
 
     private static List<CampaignTarget> discover(Matrix matrix, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
-        for (DoctorCheck finding : new Doctor(matrix.plugins(), Optional.empty()).machine()) {
-            if (List.of("local", "docker").contains(finding.name())) {
-                if (finding.passed()) {
-                    targets.addAll(in(finding.name(), matrix, progress));
+        for (EnvironmentProvider environment : matrix.plugins().environments()) {
+            if (environment.placement() != Placement.HOSTS) {
+                DoctorCheck usable = environment.check(List.of()).get(0);
+                if (usable.passed()) {
+                    targets.addAll(in(environment.name(), matrix, progress));
                 } else {
-                    progress.accept("skipped " + finding.name() + ": " + finding.message());
+                    progress.accept("skipped " + environment.name() + ": " + usable.message());
                 }
             }
         }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.Formats;
 import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Spelling;
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -88,7 +90,7 @@ record Matrix(
      * An entry of {@code targets}.
      *
      * @param system the value of {@code --system}
-     * @param environment {@code local}, {@code docker} or {@code ssh}
+     * @param environment the value of {@code --env}
      * @param hosts the hosts for {@code ssh}
      * @param version the value of {@code --binary}; empty for the default
      * @param set the values of {@code --set}
@@ -116,18 +118,11 @@ record Matrix(
                 @JsonProperty("version") @Nullable String version,
                 @JsonProperty("set") @Nullable Map<String, String> set,
                 @JsonProperty("weight") @Nullable Integer weight) {
-            if (environment != null && !List.of("local", "docker", "ssh").contains(environment)) {
-                throw new InvalidValueException(
-                        "/environment", "environment (" + environment + ") must be local, docker or ssh");
-            }
-            if ("ssh".equals(environment) == (hosts == null || hosts.isEmpty())) {
-                throw new InvalidValueException(
-                        "/environment", "environment: ssh and hosts: [a, b, c] must be set together");
-            }
+            EnvironmentProvider provider = requireEnvironment(plugins, environment, hosts != null && !hosts.isEmpty());
             String name = system == null ? missingSystem(plugins) : requireKnown(plugins, system);
             return new Entry(
                     name,
-                    Objects.requireNonNullElse(environment, "local"),
+                    provider.name(),
                     hosts == null ? List.of() : List.copyOf(hosts),
                     Optional.ofNullable(version),
                     set == null ? Map.of() : Map.copyOf(Aliases.settings(name, set)),
@@ -148,6 +143,24 @@ record Matrix(
                             "/system",
                             "system (" + system + ") is unknown" + Spelling.hint(system, plugins.systemNames())))
                     .name();
+        }
+
+        private static EnvironmentProvider requireEnvironment(
+                Plugins plugins, @Nullable String name, boolean hasHosts) {
+            try {
+                EnvironmentProvider provider = name == null ? plugins.defaultEnvironment() : plugins.environment(name);
+                if (hasHosts != (provider.placement() == Placement.HOSTS)) {
+                    throw new IllegalArgumentException("environment: "
+                            + plugins.environmentForHosts().name() + " and hosts: [a, b, c] must be set together");
+                }
+                return provider;
+            } catch (IllegalArgumentException e) {
+                throw new InvalidValueException(
+                        "/environment",
+                        String.valueOf(e.getMessage())
+                                .replace("--env", "environment")
+                                .replace("--hosts", "hosts"));
+            }
         }
 
         private static String missingSystem(Plugins plugins) {

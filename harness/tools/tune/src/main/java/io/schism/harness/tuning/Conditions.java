@@ -5,8 +5,8 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.ssh.SshEnvironment;
+import io.schism.harness.environment.ssh.SshProvider;
 import io.schism.harness.plugin.Plugins;
-import io.schism.harness.run.Environments;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
 import io.schism.harness.simulation.Network;
@@ -113,7 +113,7 @@ public record Conditions(
      */
     public Conditions measuredOn(List<String> hosts) throws IOException {
         Path directory = ScratchFiles.directory("tune");
-        try (SshEnvironment ssh = Environments.ssh(hosts, nodes, create(defaultTimeouts()), directory, line -> {})) {
+        try (SshEnvironment ssh = SshProvider.create(hosts, nodes, create(defaultTimeouts()), directory, line -> {})) {
             SshEnvironment.Latencies speed = ssh.measure();
             return new Conditions(
                     system,

@@ -5,7 +5,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
-import io.schism.harness.run.Environments;
+import io.schism.harness.environment.ssh.SshProvider;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.simulation.Outages.Way;
@@ -158,7 +158,7 @@ final class RealCluster implements AutoCloseable {
 
     private static Environment environment(Conditions localConditions, Database system, Path directory) {
         if (localConditions.machines().isPresent()) {
-            return Environments.ssh(
+            return SshProvider.create(
                     localConditions.machines().get().hosts(), localConditions.nodes(), system, directory, line -> {});
         }
         LocalLayout layout = LocalLayout.of(localConditions.nodes(), directory)

@@ -2,7 +2,7 @@ package io.schism.harness.environment.ssh;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
-import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.environment.image.ImageSpec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

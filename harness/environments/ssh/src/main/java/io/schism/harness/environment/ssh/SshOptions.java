@@ -1,6 +1,6 @@
 package io.schism.harness.environment.ssh;
 
-import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.environment.image.ImageSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

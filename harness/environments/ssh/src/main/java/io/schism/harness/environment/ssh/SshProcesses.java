@@ -4,7 +4,7 @@ import io.schism.harness.clock.VdsoClocks;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.NodeConfig;
-import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl;
@@ -146,7 +146,7 @@ final class SshProcesses implements ProcessControl {
 
     /** Builds a call to a {@code machine.sh} function that runs a program in the given root directory. */
     private static Object[] command(String function, String root, LaunchSpec localLaunch) {
-        LaunchSpec remoteLaunch = LocalImages.inImage(localLaunch);
+        LaunchSpec remoteLaunch = ImageSpec.inImage(localLaunch);
         List<Object> command = new ArrayList<>(
                 List.of(function, root, remoteLaunch.environment().size()));
         remoteLaunch.environment().forEach((name, value) -> command.add(name + "=" + value));

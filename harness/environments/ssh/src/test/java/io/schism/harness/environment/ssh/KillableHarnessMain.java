@@ -1,7 +1,7 @@
 package io.schism.harness.environment.ssh;
 
 import io.schism.harness.environment.LaunchSpec;
-import io.schism.harness.environment.docker.image.ImageSpec;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Link;

@@ -2,7 +2,7 @@ package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.docker.image.Programs;
+import io.schism.harness.environment.process.Programs;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
@@ -219,6 +219,11 @@ public final class EtcdProvider implements DatabaseProvider, Documented, TestDef
             }
         }
         return programs;
+    }
+
+    @Override
+    public Map<String, String> harnessImageVariables() {
+        return Map.of("SCHISM_ETCD_DIR", "/opt/etcd");
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.schism.harness.system.etcd;
 
+import io.schism.harness.environment.ContainerImages;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.system.SystemOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,9 +34,9 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
     static EtcdRelease of(SystemOptions options) {
         return image(options, EtcdReleases::installed, reference -> {
                     options.progress().accept("no etcd on this machine; using image " + reference);
-                    return DockerEngine.connect().pullIfMissing(reference, PULL_TIMEOUT);
+                    return options.containers().orElseThrow().pullIfMissing(reference, PULL_TIMEOUT);
                 })
-                .map(EtcdRelease::ofImage)
+                .map(image -> ofImage(options.containers().orElseThrow(), image))
                 .orElseGet(() -> of(
                         EtcdReleases.ofThisMachine().program(options.program().orElse(PROGRAM))));
     }
@@ -46,10 +46,8 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         return new EtcdRelease(program, EtcdVersion.of(program), Optional.empty());
     }
 
-    private static EtcdRelease ofImage(String image) {
-        DockerEngine engine = DockerEngine.connect();
-        engine.requireImage(image);
-        String output = engine.runCommand(image, List.of(PROGRAM, "--version"));
+    private static EtcdRelease ofImage(ContainerImages images, String image) {
+        String output = images.run(image, List.of(PROGRAM, "--version"));
         return new EtcdRelease(PROGRAM, EtcdVersion.parse("etcd in image " + image, output), Optional.of(image));
     }
 
@@ -61,7 +59,7 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
      */
     static Optional<String> image(
             SystemOptions options, Predicate<String> installed, Function<String, Optional<String>> unavailableReason) {
-        if (!options.containers()) {
+        if (options.containers().isEmpty()) {
             return Optional.empty();
         }
         Optional<String> program = options.program().filter(name -> !name.equals(PROGRAM));

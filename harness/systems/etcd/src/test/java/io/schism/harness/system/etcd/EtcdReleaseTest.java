@@ -3,8 +3,11 @@ package io.schism.harness.system.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.harness.environment.ContainerImages;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.system.SystemOptions;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,7 +20,25 @@ class EtcdReleaseTest {
     private static final Function<String, Optional<String>> REGISTRY = reference -> Optional.empty();
 
     private static SystemOptions containers(@Nullable String image, @Nullable String program) {
-        return new SystemOptions(Map.of(), Optional.ofNullable(program), true, Optional.ofNullable(image), line -> {});
+        return new SystemOptions(
+                Map.of(),
+                Optional.ofNullable(program),
+                Optional.of(new NoEngine()),
+                Optional.ofNullable(image),
+                line -> {});
+    }
+
+    /** Stands for an engine that the tested method must not contact. */
+    private static final class NoEngine implements ContainerImages {
+        @Override
+        public Optional<String> pullIfMissing(String image, Duration timeout) {
+            throw new AssertionError("pulled " + image);
+        }
+
+        @Override
+        public String run(String image, List<String> command) {
+            throw new AssertionError("ran " + image);
+        }
     }
 
     @Test

@@ -29,7 +29,7 @@ class EtcdTypeTest {
                 Map.of("api-server", "/nowhere/kube-apiserver"),
                 Optional.of(etcd.toString()),
                 workload,
-                false,
+                Optional.empty(),
                 Optional.empty(),
                 false,
                 line -> {});

@@ -146,7 +146,7 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
 
     @Override
     public Database create(SystemOptions options) {
-        if (options.containers()) {
+        if (options.containers().isPresent()) {
             throw new IllegalArgumentException(
                     "--system maelstrom communicates with its nodes over standard input and output; use --env local");
         }

@@ -282,7 +282,7 @@ public final class TuneCommand extends Subcommand {
         }
         try {
             int count = nodes != null ? nodes : Math.max(3, hosts.size());
-            RunConfiguration.checkHosts(environment, hosts, count);
+            RunConfiguration.checkHosts(plugins(), plugins().environment(environment), hosts, count);
             Conditions requested = new Conditions(
                     system,
                     count,

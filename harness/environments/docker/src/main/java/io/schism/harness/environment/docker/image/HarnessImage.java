@@ -1,11 +1,15 @@
 package io.schism.harness.environment.docker.image;
 
+import io.schism.harness.environment.image.ImageSpec;
+import io.schism.harness.environment.image.RootFilesystem;
 import io.schism.harness.environment.process.JvmOptions;
+import io.schism.harness.environment.process.Programs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Defines the image of Schism itself. It runs nodes as processes inside its own container, which needs no privileges.
@@ -20,7 +24,7 @@ final class HarnessImage {
 
     private static final String LAUNCHER = """
             #!/bin/sh
-            export SCHISM_ETCD_DIR=/opt/etcd LANG=C.UTF-8
+            export LANG=C.UTF-8%s
             exec %s/bin/java %s %s -Djdk.console=java.base -cp '%s' %s "$@"
             """;
 
@@ -28,9 +32,8 @@ final class HarnessImage {
 
     /**
      * Returns an image that runs the given main class. {@code systems} maps paths in the image to local binaries of the
-     * systems under test.
-     */
-    static ImageSpec spec(Class<?> main, Map<String, Path> systems) {
+     * systems under test, and {@code variables} are exported for Schism. */
+    static ImageSpec spec(Class<?> main, Map<String, Path> systems, Map<String, String> variables) {
         Map<String, Path> programs = new TreeMap<>(systems);
         programs.put("/bin/sh", Programs.require("bash", "bash"));
         for (String tool : TOOLS) {
@@ -38,6 +41,10 @@ final class HarnessImage {
         }
         String classPath = System.getProperty("java.class.path");
         String launcher = LAUNCHER.formatted(
+                new TreeMap<>(variables)
+                        .entrySet().stream()
+                                .map(variable -> " " + variable.getKey() + "='" + variable.getValue() + "'")
+                                .collect(Collectors.joining()),
                 ImageSpec.RUNTIME,
                 JvmOptions.ALLOW_NATIVE_ACCESS,
                 JvmOptions.ALLOW_UNSAFE,
@@ -48,7 +55,7 @@ final class HarnessImage {
         digestInputs.add(ImageSpec.javaHome().resolve("release"));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "harness:" + ImageSpec.digest(digestInputs, Map.of()),
-                "Schism with " + (systems.isEmpty() ? "no etcd" : String.join(", ", systems.keySet())),
+                "Schism with " + (systems.isEmpty() ? "no further binaries" : String.join(", ", systems.keySet())),
                 () -> {
                     RootFilesystem files = ImageSpec.withClassPath(classPath);
                     programs.forEach((imagePath, program) -> files.programAt(program, imagePath));

@@ -6,15 +6,14 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Image;
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.ScratchFiles;
+import io.schism.harness.environment.image.ImageSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,33 +51,15 @@ public final class LocalImages {
      *
      * @param main the main class that the image's {@code schism} command runs
      * @param systems local binaries of the systems under test, keyed by their paths in the image
+     * @param variables the environment variables with which the systems find these binaries
      */
-    public String harness(Class<?> main, Map<String, Path> systems) {
-        return buildIfMissing(HarnessImage.spec(main, systems));
+    public String harness(Class<?> main, Map<String, Path> systems, Map<String, String> variables) {
+        return buildIfMissing(HarnessImage.spec(main, systems, variables));
     }
 
     /** Returns the command that runs the shaper, the userspace program that impairs packets, in the sidecar image. */
     public static String shaper() {
         return SidecarImage.SHAPER;
-    }
-
-    /**
-     * Translates a local command line for an image built from a {@link ImageSpec}. Native programs are invoked by name;
-     * {@code java} and its class path are mapped to their paths in the image.
-     */
-    public static LaunchSpec inImage(LaunchSpec localLaunch) {
-        List<String> command = new ArrayList<>(localLaunch.command());
-        String program = Path.of(command.get(0)).getFileName().toString();
-        command.set(0, program.equals("java") ? ImageSpec.RUNTIME + "/bin/java" : program);
-        for (int i = 1; program.equals("java") && i < command.size() - 1; i++) {
-            if (List.of("-cp", "-classpath", "--class-path").contains(command.get(i))) {
-                command.set(i + 1, ImageSpec.classPathInImage(command.get(i + 1)));
-                break;
-            }
-        }
-        Map<String, String> environment = new HashMap<>(localLaunch.environment());
-        environment.computeIfPresent("CLASSPATH", (name, path) -> ImageSpec.classPathInImage(path));
-        return new LaunchSpec(command, environment, localLaunch.files());
     }
 
     /** Lists the Schism images in the engine. */

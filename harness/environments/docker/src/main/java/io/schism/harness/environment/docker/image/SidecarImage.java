@@ -1,7 +1,10 @@
 package io.schism.harness.environment.docker.image;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.image.ImageSpec;
+import io.schism.harness.environment.image.RootFilesystem;
 import io.schism.harness.environment.process.JvmOptions;
+import io.schism.harness.environment.process.Programs;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.shaper.Shaper;
 import java.io.IOException;

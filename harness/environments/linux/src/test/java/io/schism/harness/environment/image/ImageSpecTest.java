@@ -1,4 +1,4 @@
-package io.schism.harness.environment.docker.image;
+package io.schism.harness.environment.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

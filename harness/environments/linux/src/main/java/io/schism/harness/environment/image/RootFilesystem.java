@@ -1,4 +1,4 @@
-package io.schism.harness.environment.docker.image;
+package io.schism.harness.environment.image;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.Subprocess;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * writes them as a tar build context. Entries are sorted and timestamps are zero, so the archive is reproducible. Not
  * thread-safe.
  */
-final class RootFilesystem {
+public final class RootFilesystem {
     private static final Pattern LIBRARY = Pattern.compile("(?:=>\\s*)?(/\\S+)\\s+\\(0x[0-9a-f]+\\)");
     private static final String ROOT = "rootfs";
     private static final int EXECUTABLE_MODE = 0100755;
@@ -35,7 +35,7 @@ final class RootFilesystem {
     private final Map<String, Entry> entries = new TreeMap<>();
     private Runnable cleanup = () -> {};
 
-    RootFilesystem() {
+    public RootFilesystem() {
         text("/etc/passwd", "root:x:0:0:root:/:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n");
         text("/etc/group", "root:x:0:\nnogroup:x:65534:\n");
         text("/etc/nsswitch.conf", "hosts: files dns\n");
@@ -43,12 +43,12 @@ final class RootFilesystem {
     }
 
     /** Adds a local binary at the same path in the image, with its shared libraries. */
-    RootFilesystem program(Path program) {
+    public RootFilesystem program(Path program) {
         return programAt(program, program.toString());
     }
 
     /** Adds a local binary at the given path in the image, with its shared libraries. */
-    RootFilesystem programAt(Path program, String imagePath) {
+    public RootFilesystem programAt(Path program, String imagePath) {
         entries.put(imagePath, new Entry(program, null, EXECUTABLE_MODE));
         addLibraries(program, program);
         return this;
@@ -71,18 +71,18 @@ final class RootFilesystem {
         return this;
     }
 
-    RootFilesystem file(Path file, String imagePath) {
+    public RootFilesystem file(Path file, String imagePath) {
         entries.put(imagePath, new Entry(file, null, FILE_MODE));
         return this;
     }
 
-    RootFilesystem content(String imagePath, byte[] bytes) {
+    public RootFilesystem content(String imagePath, byte[] bytes) {
         entries.put(imagePath, new Entry(null, bytes, FILE_MODE));
         return this;
     }
 
     /** Adds an executable script. */
-    RootFilesystem script(String imagePath, String content) {
+    public RootFilesystem script(String imagePath, String content) {
         entries.put(imagePath, new Entry(null, content.getBytes(StandardCharsets.UTF_8), EXECUTABLE_MODE));
         return this;
     }
@@ -91,7 +91,7 @@ final class RootFilesystem {
         return content(imagePath, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    RootFilesystem directory(String imagePath) {
+    public RootFilesystem directory(String imagePath) {
         return directory(imagePath, DIRECTORY_MODE);
     }
 
@@ -127,7 +127,7 @@ final class RootFilesystem {
     }
 
     /** Writes the archive and closes the stream. */
-    void writeTo(OutputStream out) throws IOException {
+    public void writeTo(OutputStream out) throws IOException {
         try {
             write(out);
         } finally {

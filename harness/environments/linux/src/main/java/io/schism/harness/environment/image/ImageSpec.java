@@ -1,7 +1,9 @@
-package io.schism.harness.environment.docker.image;
+package io.schism.harness.environment.image;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.ScratchFiles;
+import io.schism.harness.environment.process.Programs;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.Packaged;
 import io.schism.harness.system.Packaging;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -32,10 +35,10 @@ import java.util.stream.Stream;
  */
 public final class ImageSpec {
     /** The prefix of the repository name of every image that Schism builds. */
-    static final String REPOSITORY_PREFIX = "schism/";
+    public static final String REPOSITORY_PREFIX = "schism/";
 
     /** The path of the Java runtime in an image of Java nodes. */
-    static final String RUNTIME = "/opt/runtime";
+    public static final String RUNTIME = "/opt/runtime";
 
     private static final String JARS = "/opt/schism";
     private static final String MODULES = "java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.net";
@@ -51,7 +54,7 @@ public final class ImageSpec {
      * @param description a human-readable description of the content
      * @param filesystem collects the files; called only if the image has to be built
      */
-    ImageSpec(String reference, String description, Supplier<RootFilesystem> filesystem) {
+    public ImageSpec(String reference, String description, Supplier<RootFilesystem> filesystem) {
         this.reference = reference;
         this.description = description;
         this.filesystem = filesystem;
@@ -115,7 +118,7 @@ public final class ImageSpec {
     }
 
     /** Returns a file system with a class path and a Java runtime. */
-    static RootFilesystem withClassPath(String classPath) {
+    public static RootFilesystem withClassPath(String classPath) {
         RootFilesystem files = withRuntime(new RootFilesystem().directory("/data"), MODULES);
         entries(classPath).sorted().forEach(entry -> {
             if (Files.isDirectory(entry)) {
@@ -127,8 +130,27 @@ public final class ImageSpec {
         return files;
     }
 
+    /**
+     * Translates a local command line for an image. Native programs are invoked by name;
+     * {@code java} and its class path are mapped to their paths in the image.
+     */
+    public static LaunchSpec inImage(LaunchSpec localLaunch) {
+        List<String> command = new ArrayList<>(localLaunch.command());
+        String program = Path.of(command.get(0)).getFileName().toString();
+        command.set(0, program.equals("java") ? RUNTIME + "/bin/java" : program);
+        for (int i = 1; program.equals("java") && i < command.size() - 1; i++) {
+            if (List.of("-cp", "-classpath", "--class-path").contains(command.get(i))) {
+                command.set(i + 1, classPathInImage(command.get(i + 1)));
+                break;
+            }
+        }
+        Map<String, String> environment = new HashMap<>(localLaunch.environment());
+        environment.computeIfPresent("CLASSPATH", (name, path) -> classPathInImage(path));
+        return new LaunchSpec(command, environment, localLaunch.files());
+    }
+
     /** Returns the repository and tag, such as {@code schism/etcd:3.4.23-0123456789ab}. */
-    String reference() {
+    public String reference() {
         return reference;
     }
 
@@ -146,12 +168,12 @@ public final class ImageSpec {
         filesystem().writeTo(out);
     }
 
-    RootFilesystem filesystem() {
+    public RootFilesystem filesystem() {
         return filesystem.get();
     }
 
     /** Adds a Java runtime with the given modules, built by jlink from the current JDK. */
-    static RootFilesystem withRuntime(RootFilesystem files, String modules) {
+    public static RootFilesystem withRuntime(RootFilesystem files, String modules) {
         try {
             Path tempDirectory = ScratchFiles.directory("image");
             Path runtime = tempDirectory.resolve("runtime");
@@ -178,12 +200,12 @@ public final class ImageSpec {
         }
     }
 
-    static Path javaHome() {
+    public static Path javaHome() {
         return Path.of(System.getProperty("java.home"));
     }
 
     /** Returns the class directories and jars on the harness's class path. */
-    static Stream<Path> classPath() {
+    public static Stream<Path> classPath() {
         return entries(System.getProperty("java.class.path"));
     }
 
@@ -204,7 +226,7 @@ public final class ImageSpec {
     }
 
     /** Translates a local class path to its location in an image that contains it. */
-    static String classPathInImage(String classPath) {
+    public static String classPathInImage(String classPath) {
         List<String> imagePaths = new ArrayList<>();
         for (String entry : classPath.split(File.pathSeparator)) {
             Path path = Path.of(entry);
@@ -228,7 +250,7 @@ public final class ImageSpec {
      * Returns 12 hex digits of a SHA-256 hash over the files at or under {@code paths} and the in-memory
      * {@code inlineFiles}.
      */
-    static String digest(List<Path> paths, Map<String, byte[]> inlineFiles) {
+    public static String digest(List<Path> paths, Map<String, byte[]> inlineFiles) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             for (Path path : paths) {

@@ -1,11 +1,12 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.images;
 
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.environment.docker.DockerEngine;
-import io.schism.harness.environment.docker.image.ImageSpec;
 import io.schism.harness.environment.docker.image.LocalImages;
+import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.DatabaseProvider;
 import java.io.PrintWriter;
@@ -26,8 +27,7 @@ public final class ImagesCommand extends Subcommand {
             names = "--binary",
             paramLabel = "PATH",
             split = ",",
-            description = "etcd binaries: paths, or versions such as 3.5 (default: etcd on the PATH and all versions in"
-                    + " ~/.cache/schism/etcd).")
+            description = "Binaries of the systems: paths, or versions such as 3.5 (default: all installed ones).")
     private List<String> programs = List.of();
 
     @Option(
@@ -58,7 +58,11 @@ public final class ImagesCommand extends Subcommand {
             plugins()
                     .systems()
                     .forEach(type -> programs.putAll(Binaries.of(type).harnessImageBinaries()));
-            out.println(images.harness(Main.class, programs));
+            Map<String, String> variables = new TreeMap<>();
+            plugins()
+                    .systems()
+                    .forEach(type -> variables.putAll(Binaries.of(type).harnessImageVariables()));
+            out.println(images.harness(Main.class, programs, variables));
             out.flush();
             return ExitCode.VALID.number();
         }

@@ -1,8 +1,6 @@
-package io.schism.harness.environment.docker.image;
+package io.schism.harness.environment.process;
 
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.process.SearchPath;
-import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +25,7 @@ public final class Programs {
     }
 
     /** Runs a command and returns its combined stdout and stderr. */
-    static String output(String... command) {
+    public static String output(String... command) {
         try {
             Subprocess.Result result = Subprocess.run(TIMEOUT, command);
             if (result.exitCode() != 0) {

@@ -1,5 +1,7 @@
-package io.schism.harness.commands;
+package io.schism.harness.commands.maelstrom;
 
+import io.schism.harness.commands.RunSeries;
+import io.schism.harness.commands.ServeCommand;
 import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.run.RunOptions;
