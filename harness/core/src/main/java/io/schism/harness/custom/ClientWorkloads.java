@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 /** Selects the workloads of a user's system from the capabilities of its client. */
 public final class ClientWorkloads {
+    private static final String DEFAULT = "register";
+
     private ClientWorkloads() {}
 
     /**
@@ -43,13 +45,13 @@ public final class ClientWorkloads {
 
     /**
      * Returns the workloads that a campaign runs by default. A {@link ClusterClient} does not declare its operations, so
-     * it is assumed to support only the default workload.
+     * it is assumed to support only {@code register}.
      */
     public static List<SessionWorkload> nightly(Set<Class<?>> capabilities) {
         List<SessionWorkload> all = supported(of(capabilities), capabilities);
         return all.stream()
                 .filter(workload -> !workload.description().lesson())
-                .filter(workload -> workload.equals(all.get(0)) || !usesOperations(workload))
+                .filter(workload -> workload.name().equals(DEFAULT) || !usesOperations(workload))
                 .toList();
     }
 

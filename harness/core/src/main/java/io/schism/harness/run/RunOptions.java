@@ -36,8 +36,9 @@ public final class RunOptions {
             names = "--system",
             paramLabel = "NAME",
             completionCandidates = SystemNames.class,
-            description = "System under test: ${COMPLETION-CANDIDATES} (default: the first).")
-    private @Nullable String system;
+            description = "System under test: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private @Nullable String system =
+            Plugins.installed().systemNames().stream().findFirst().orElse(null);
 
     @Option(
             names = "--env",

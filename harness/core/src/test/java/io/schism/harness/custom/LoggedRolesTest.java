@@ -50,6 +50,26 @@ class LoggedRolesTest {
         assertThat(roles.leader(environment, List.of(N1))).contains(N1);
     }
 
+    @Test
+    void readsTheLogTailWhereThereIsNoLiveLog() {
+        StringBuilder output = new StringBuilder("leads in term 1");
+        Environment containers = stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "processes" -> processes;
+            case "liveLog" -> Optional.empty();
+            case "logTail" -> output.toString();
+            default -> throw new UnsupportedOperationException(method.getName());
+        });
+        LoggedRoles tailed = new LoggedRoles(Map.of("leader", "leads in term (?<term>\\d+)"));
+        assertThat(tailed.leader(containers, List.of(N1))).contains(N1);
+
+        tailed.onStart(N1);
+        output.append("\nstarting");
+        assertThat(tailed.leader(containers, List.of(N1))).isEmpty();
+
+        output.append("\nleads in term 1");
+        assertThat(tailed.leader(containers, List.of(N1))).contains(N1);
+    }
+
     private static <T> T stub(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }

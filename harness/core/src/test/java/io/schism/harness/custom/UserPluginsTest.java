@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.SystemWorkloads;
+import io.schism.workloads.client.RevisionedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,5 +51,36 @@ class UserPluginsTest {
         assertThatThrownBy(() -> UserPlugins.load(classes.toString()).userSystems())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("MyStore cannot be loaded", "Library", "copy-dependencies");
+    }
+
+    @Test
+    void findsAPlainDatabaseAndCreatesOnePerRun() throws IOException {
+        Path source = Files.writeString(classes.resolve("PlainStore.java"), """
+                import io.schism.harness.environment.*;
+                import io.schism.harness.system.*;
+                import io.schism.workloads.client.*;
+                import java.util.*;
+                public class PlainStore implements Database {
+                    public LaunchSpec launch(NodeConfig node, List<NodeConfig> all) { return null; }
+                    public boolean ready(ClientContext context) { return true; }
+                    public Session connect(ClientContext context) { return null; }
+                    public Set<Class<?>> capabilities() { return Set.of(RevisionedStore.class); }
+                }
+                """);
+        String path = System.getProperty("java.class.path");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-d", classes.toString(), "-cp", path, source.toString()))
+                .isZero();
+
+        DatabaseProvider provider = UserPlugins.load(classes.toString()).system("plain-store");
+
+        assertThat(provider.create()).isNotSameAs(provider.create());
+        assertThat(SystemWorkloads.of(provider).workloads().get(0).requiredCapabilities())
+                .containsExactly(RevisionedStore.class);
+    }
+
+    @Test
+    void rejectsAPathWithoutPlugIns(@TempDir Path empty) {
+        assertThatThrownBy(() -> UserPlugins.load(empty.toString())).hasMessageContaining("contains no system");
     }
 }

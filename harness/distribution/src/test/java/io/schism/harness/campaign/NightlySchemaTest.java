@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.PublishedSchemas;
 import io.schism.nemesis.schedule.Aliases;
@@ -69,7 +68,8 @@ class NightlySchemaTest {
             """)
     void listsExactlyTheKeysOfTheParser(String pointer, String yaml) throws IOException {
         UnrecognizedPropertyException unknown = catchThrowableOfType(
-                UnrecognizedPropertyException.class, () -> new YAMLMapper().readValue(yaml, Matrix.class));
+                UnrecognizedPropertyException.class,
+                () -> MatrixFile.reader(Plugins.installed()).readValue(yaml));
 
         assertThat(unknown.getKnownPropertyIds())
                 .map(Object::toString)

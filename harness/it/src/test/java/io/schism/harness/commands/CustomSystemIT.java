@@ -2,16 +2,20 @@ package io.schism.harness.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.harness.environment.docker.RequiresDocker;
+import io.schism.harness.environment.ssh.TestMachines;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +71,55 @@ class CustomSystemIT {
                 Map.of("FIXED", "true"), "--faults", "partition@one", "--fault-interval", "4s", "--time-limit", "12s");
 
         assertThat(verdict).startsWith("{\n  \"verdict\" : \"valid\"");
+    }
+
+    /** The cluster becomes ready only if the harness finds the leader in the log of a container. */
+    @Test
+    void detectsStaleReadsInContainers() throws Exception {
+        RequiresDocker.containers();
+
+        assertThat(verdict(Map.of(), "--env", "docker", "--faults", "none", "--time-limit", "5s"))
+                .startsWith("{\n  \"verdict\" : \"invalid\"");
+    }
+
+    @Test
+    @Tag("soak")
+    void passesFixedStoreInContainers() throws Exception {
+        RequiresDocker.containers();
+
+        assertThat(verdict(
+                        Map.of("FIXED", "true"),
+                        "--env",
+                        "docker",
+                        "--faults",
+                        "partition@one",
+                        "--fault-interval",
+                        "4s",
+                        "--time-limit",
+                        "12s"))
+                .startsWith("{\n  \"verdict\" : \"valid\"");
+    }
+
+    @Test
+    void passesFixedStoreOnSshHosts(@TempDir Path hosts) throws Exception {
+        try (TestMachines machines = new TestMachines(hosts, 3)) {
+            Map<String, String> variables = new HashMap<>(machines.variables());
+            variables.put("FIXED", "true");
+
+            assertThat(verdict(
+                            variables,
+                            "--env",
+                            "ssh",
+                            "--hosts",
+                            "m1,m2,m3",
+                            "--faults",
+                            "partition@one",
+                            "--fault-interval",
+                            "4s",
+                            "--time-limit",
+                            "12s"))
+                    .startsWith("{\n  \"verdict\" : \"valid\"");
+        }
     }
 
     @Test

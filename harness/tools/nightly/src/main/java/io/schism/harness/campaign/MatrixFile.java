@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.harness.campaign.Matrix.InvalidValueException;
@@ -55,9 +56,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         MatrixFile read = new MatrixFile(file, text, Map.of());
         try {
             read = lines(file, text);
-            Matrix matrix = YAML.readerFor(Matrix.class)
-                    .with(new InjectableValues.Std().addValue(Plugins.class, plugins))
-                    .readValue(text);
+            Matrix matrix = reader(plugins).readValue(text);
             return matrix == null ? Matrix.all(plugins) : matrix.in(read);
         } catch (UnrecognizedPropertyException e) {
             throw read.invalid(
@@ -86,6 +85,11 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         } catch (IOException e) {
             throw new UncheckedIOException(e); // unreachable: the text is in memory
         }
+    }
+
+    /** Returns the parser of a matrix whose names are looked up in the given registry. */
+    static ObjectReader reader(Plugins plugins) {
+        return YAML.readerFor(Matrix.class).with(new InjectableValues.Std().addValue(Plugins.class, plugins));
     }
 
     /**
