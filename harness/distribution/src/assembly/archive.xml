@@ -50,6 +50,11 @@
     </fileSet>
     <fileSet>
       <directory>target/licenses</directory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/*NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
+      </includes>
       <outputDirectory>licenses</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
@@ -71,6 +76,11 @@
     <fileSet>
       <directory>../systems/jetcd/target/licenses</directory>
       <outputDirectory>licenses/jetcd</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/*NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
+      </includes>
       <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>

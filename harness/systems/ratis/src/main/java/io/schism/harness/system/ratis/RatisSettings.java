@@ -51,7 +51,7 @@ final class RatisSettings {
             "append",
             Append.DIRECT,
             "With `composed`, the Ratis default, a follower can acknowledge an entry that it never writes"
-                    + " (`./schism bugs ratis-composed-appends`).");
+                    + " (`schism bugs ratis-composed-appends`).");
 
     static final Parameter<ClientMode> CLIENT = Parameter.choice(
             "client",
