@@ -2,6 +2,8 @@ package io.schism.harness.custom;
 
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.client.WatchableStore;
+import io.schism.workloads.store.StoreWorkload;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +47,13 @@ public final class ClientWorkloads {
 
     /**
      * Returns the workloads that a campaign runs by default. A {@link ClusterClient} does not declare its operations, so
-     * it is assumed to support only {@code register}.
+     * it is assumed to support only {@code register}. Without watches, {@code store} is never valid, so it is omitted.
      */
     public static List<SessionWorkload> nightly(Set<Class<?>> capabilities) {
         List<SessionWorkload> all = supported(of(capabilities), capabilities);
         return all.stream()
                 .filter(workload -> !workload.description().lesson())
+                .filter(workload -> !(workload instanceof StoreWorkload) || capabilities.contains(WatchableStore.class))
                 .filter(workload -> workload.name().equals(DEFAULT) || !usesOperations(workload))
                 .toList();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.WatchableStore;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,9 @@ class ClientWorkloadsTest {
                 .extracting(SessionWorkload::name)
                 .containsExactly("register");
         assertThat(ClientWorkloads.nightly(Set.of(ClusterClient.class, RevisionedStore.class)))
+                .extracting(SessionWorkload::name)
+                .doesNotContain("store");
+        assertThat(ClientWorkloads.nightly(Set.of(ClusterClient.class, RevisionedStore.class, WatchableStore.class)))
                 .extracting(SessionWorkload::name)
                 .contains("register", "store")
                 .doesNotContain("counter");

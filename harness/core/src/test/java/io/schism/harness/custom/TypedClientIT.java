@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.harness.run.RunOutcome;
 import io.schism.harness.system.ClientContext;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,7 +82,7 @@ class TypedClientIT {
 
         @Override
         public Set<Class<?>> capabilities() {
-            return Set.of(RevisionedStore.class);
+            return Set.of(RevisionedStore.class, WatchableStore.class);
         }
 
         @Override
@@ -87,15 +90,15 @@ class TypedClientIT {
             return new StoreClient();
         }
 
-        private final class StoreClient implements ClusterClient, RevisionedStore {
-            private RevisionedStore node;
+        private final class StoreClient implements ClusterClient, WatchableStore {
+            private WatchableStore node;
 
             @Override
             public void open(ClientContext context) {
                 assertThat(context.workload()).contains("store");
                 assertThat(context.timeout()).isEqualTo(Workloads.named("store").defaultCallTimeout());
                 node = memory.open(context.environment().nodes().indexOf(context.node()))
-                        .require(RevisionedStore.class);
+                        .require(WatchableStore.class);
             }
 
             @Override
@@ -103,6 +106,24 @@ class TypedClientIT {
                 synchronized (memory) {
                     return node.execute(request);
                 }
+            }
+
+            @Override
+            public WatchStream watch(long from) {
+                WatchStream events = node.watch(from);
+                return new WatchStream() {
+                    @Override
+                    public Optional<WatchResponse> next(Duration timeout) {
+                        synchronized (memory) {
+                            return events.next(timeout);
+                        }
+                    }
+
+                    @Override
+                    public void close() {
+                        events.close();
+                    }
+                };
             }
 
             @Override
