@@ -42,6 +42,9 @@ public final class UserPlugins {
 
     /** A database that is not public belongs to a provider, and must not become a second system. */
     private static boolean isSystem(Class<?> type) {
+        if (type.isAnonymousClass()) {
+            return false; // it has no name for --system
+        }
         return DatabaseProvider.class.isAssignableFrom(type)
                 || Cluster.class.isAssignableFrom(type)
                 || (Database.class.isAssignableFrom(type) && Modifier.isPublic(type.getModifiers()));

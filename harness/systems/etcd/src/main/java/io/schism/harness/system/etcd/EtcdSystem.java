@@ -191,6 +191,9 @@ final class EtcdSystem
 
     @Override
     public void prepare(Environment environment, Path runDirectory) {
+        if (settings.get(EtcdSettings.CLIENT) != Client.PINNED) {
+            ReleasedJetcd.requireInstalled();
+        }
         logs = runDirectory.resolve("nodes");
         certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
     }

@@ -55,6 +55,15 @@ final class ReleasedJetcd {
         }
     }
 
+    /**
+     * Checks that the client can be loaded, so that a run fails before it starts rather than in every client.
+     *
+     * @throws EnvironmentException if the jetcd module has not been built
+     */
+    static void requireInstalled() {
+        var unused = jars();
+    }
+
     /** Returns a class loader that sees only jetcd, the platform classes and the shared interfaces. */
     static ClassLoader loader() {
         // Keep Vert.x from creating a directory in /tmp, which a killed run would leave behind.
