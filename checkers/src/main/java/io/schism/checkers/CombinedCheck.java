@@ -106,11 +106,11 @@ public final class CombinedCheck implements IncrementalCheck {
     /**
      * Ends the history, and adds what was not known when the check started. Call this or {@link #finish()} once.
      *
-     * @param lateCheckers further checkers, for which the history is read again unless it is in memory
+     * @param lateResults the results of further checkers; see {@link #checkFromStart}
      * @param lateFindings further {@linkplain CombinedChecker#findings findings}
      * @param finalBudget the limits of each checker that starts only now
      */
-    public CheckResult finish(List<Checker> lateCheckers, List<CheckResult> lateFindings, Budget finalBudget) {
+    public CheckResult finish(List<CheckResult> lateResults, List<CheckResult> lateFindings, Budget finalBudget) {
         List<CheckResult> results = new ArrayList<>();
         int next = 0;
         for (Checker checker : combined.checkers()) {
@@ -119,14 +119,17 @@ public final class CombinedCheck implements IncrementalCheck {
                             ? parts.get(next++).finish()
                             : checkFromStart(checker, finalBudget));
         }
-        lateCheckers.forEach(checker -> results.add(checkFromStart(checker, finalBudget)));
+        results.addAll(lateResults);
         List<CheckResult> findings = new ArrayList<>(combined.findings());
         findings.addAll(lateFindings);
         return combine(combined.name(), results, findings, cutoff);
     }
 
-    /** Checks the operations before the cutoff, from memory if they are there and otherwise from the archive. */
-    private CheckResult checkFromStart(Checker checker, Budget limits) {
+    /**
+     * Runs another checker on the operations before the cutoff, from memory if they are there and otherwise from the
+     * archive. Call this only after the last {@link #accept}.
+     */
+    public CheckResult checkFromStart(Checker checker, Budget limits) {
         return safely(checker, () -> {
             if (history == null && !buffering.isEmpty()) {
                 history = before(buffer, cutoff);

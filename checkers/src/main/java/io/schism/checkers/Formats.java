@@ -37,6 +37,9 @@ public final class Formats {
             return digits(nanos / SECOND) + " s";
         }
         long seconds = Math.round(nanos / SECOND);
+        if (nanos >= 120 * MINUTE) {
+            return seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
+        }
         return seconds / 60 + " min " + seconds % 60 + " s";
     }
 
@@ -58,6 +61,12 @@ public final class Formats {
     /** Returns {@code " at 4.124 s"} for use in a message, or an empty string if the history has no timestamps. */
     public static String at(long nanos) {
         return nanos < MILLI ? "" : " at " + timestamp(nanos);
+    }
+
+    /** Formats a size with three significant digits and a decimal unit: {@code 512 B}, {@code 1.50 GB}. */
+    public static String bytes(long bytes) {
+        int unit = Math.min(4, (Long.toString(Math.max(0, bytes)).length() - 1) / 3);
+        return unit == 0 ? bytes + " B" : digits(bytes / Math.pow(1000, unit)) + " " + " kMGT".charAt(unit) + "B";
     }
 
     private static String digits(double amount) {

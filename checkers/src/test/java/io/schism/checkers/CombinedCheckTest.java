@@ -83,10 +83,7 @@ class CombinedCheckTest {
     }
 
     private static CheckResult late(History history, HistoryArchive archive) {
-        return feed(history, archive)
-                .finish(List.of(new Counting()), List.of(), Budget.ofDefaults())
-                .parts()
-                .get(1);
+        return feed(history, archive).checkFromStart(new Counting(), Budget.ofDefaults());
     }
 
     private static History withFailureSince(long millis) {

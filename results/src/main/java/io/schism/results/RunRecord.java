@@ -3,6 +3,7 @@ package io.schism.results;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Stalls;
+import io.schism.results.metrics.Activity;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +12,15 @@ import org.jspecify.annotations.Nullable;
  * All recorded data of one run; the input of every report. Immutable.
  *
  * @param info the run's parameters
- * @param history the recorded operations; may be truncated after a crash
+ * @param history the recorded operations, which may be truncated after a crash; of a long run, only an {@linkplain
+ *     #isExcerpt() excerpt}
  * @param faults the faults, ordered by id
  * @param result the checkers' result, or null if the run was not checked
  * @param notes remarks that do not affect the verdict, such as a failed teardown; one sentence each
  * @param roles the role changes in chronological order; empty if unknown
  * @param traffic the messages between nodes
+ * @param activity the aggregates of the whole history
+ * @param resources the resource usage of the nodes and of the harness over time
  */
 public record RunRecord(
         RunInfo info,
@@ -25,12 +29,26 @@ public record RunRecord(
         @Nullable CheckResult result,
         List<String> notes,
         List<RoleChange> roles,
-        Traffic traffic) {
+        Traffic traffic,
+        Activity activity,
+        Resources resources) {
     public RunRecord {
         Objects.requireNonNull(history, "history");
         faults = List.copyOf(faults);
         notes = List.copyOf(notes);
         roles = List.copyOf(roles);
+    }
+
+    /** Creates a record from a whole history, without resource usage. */
+    public RunRecord(
+            RunInfo info,
+            History history,
+            List<FaultWindow> faults,
+            @Nullable CheckResult result,
+            List<String> notes,
+            List<RoleChange> roles,
+            Traffic traffic) {
+        this(info, history, faults, result, notes, roles, traffic, Activity.of(history, info), Resources.NONE);
     }
 
     /** Creates a record for a run in which the messages between nodes were not recorded. */
@@ -42,6 +60,19 @@ public record RunRecord(
             List<String> notes,
             List<RoleChange> roles) {
         this(info, history, faults, result, notes, roles, Traffic.NONE);
+    }
+
+    /** Returns a copy with the given result and notes. */
+    public RunRecord with(CheckResult newResult, List<String> newNotes) {
+        return new RunRecord(info, history, faults, newResult, newNotes, roles, traffic, activity, resources);
+    }
+
+    /**
+     * Returns whether {@link #history} holds only the nemesis operations and the calls around the violations or, without
+     * a violation, at the end of the run.
+     */
+    public boolean isExcerpt() {
+        return history.size() < activity.size();
     }
 
     /**

@@ -37,11 +37,20 @@ public record UnexpectedErrors(long total, List<Group> groups) {
 
     /** Collects the errors in one pass. */
     public static UnexpectedErrors in(History history) {
-        Map<String, Group> groups = new HashMap<>();
-        long total = 0;
-        for (Operation operation : history.operations()) {
+        Collector collector = new Collector();
+        history.operations().forEach(collector::accept);
+        return collector.result();
+    }
+
+    /** Collects the errors of a history, one operation at a time. Not thread-safe. */
+    public static final class Collector {
+        private final Map<String, Group> groups = new HashMap<>();
+        private long total;
+
+        /** Counts the operation if it completed with an unexpected error. */
+        public void accept(Operation operation) {
             if (!operation.ofClient() || !operation.unexpected()) {
-                continue;
+                return;
             }
             total++;
             String message = message(operation);
@@ -53,15 +62,19 @@ public record UnexpectedErrors(long total, List<Group> groups) {
                         (old, next) -> new Group(old.message, old.count + 1, old.first, next.last));
             }
         }
-        return new UnexpectedErrors(
-                total,
-                groups.values().stream()
-                        .sorted(Comparator.comparingLong(Group::count)
-                                .reversed()
-                                .thenComparingLong(Group::first)
-                                .thenComparing(Group::message))
-                        .limit(MAX_GROUPS)
-                        .toList());
+
+        /** Returns the errors so far. */
+        public UnexpectedErrors result() {
+            return new UnexpectedErrors(
+                    total,
+                    groups.values().stream()
+                            .sorted(Comparator.comparingLong(Group::count)
+                                    .reversed()
+                                    .thenComparingLong(Group::first)
+                                    .thenComparing(Group::message))
+                            .limit(MAX_GROUPS)
+                            .toList());
+        }
     }
 
     /** Returns the error of a completion as one line of at most 200 characters, without control characters. */

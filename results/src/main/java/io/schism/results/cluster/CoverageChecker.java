@@ -2,23 +2,20 @@ package io.schism.results.cluster;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.nemesis.Coverage;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
-import io.schism.results.RunRecord;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +31,7 @@ public record CoverageChecker(
         RunInfo info,
         List<FaultWindow> faults,
         List<RoleChange> roles,
-        @Nullable Long snapshots) implements Checker {
+        @Nullable Long snapshots) implements IncrementalChecker {
     private static final String NAME = "coverage";
     /** The number of coverage conditions that a summary lists by name. */
     private static final int MAX_LISTED = 3;
@@ -45,26 +42,15 @@ public record CoverageChecker(
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        Map<Coverage, @Nullable Long> counts = count(history);
+    public CoverageCheck start(Budget budget, HistoryArchive archive) {
+        ClusterEvents events = new ClusterEvents(faults, roles, snapshots);
+        return new CoverageCheck(info, () -> events, () -> events);
+    }
+
+    static CheckResult result(Map<Coverage, @Nullable Long> counts) {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         counts.forEach((item, count) -> details.put(item.id(), count));
         return CheckResult.of(NAME, Verdict.VALID, describe(counts), details);
-    }
-
-    private Map<Coverage, @Nullable Long> count(History history) {
-        return new CoverageCounter(new RunRecord(info, history, faults, null, List.of(), roles), snapshots).counts();
-    }
-
-    /**
-     * Returns the coverage conditions that the run can detect but that have not occurred. The run may still be in
-     * progress.
-     */
-    public Set<Coverage> uncovered(History history) {
-        return count(history).entrySet().stream()
-                .filter(counts -> Long.valueOf(0).equals(counts.getValue()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
     }
 
     /** Describes the coverage counts stored in a run's overall check result; empty if there are none. */

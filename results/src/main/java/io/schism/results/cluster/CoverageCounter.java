@@ -1,29 +1,29 @@
 package io.schism.results.cluster;
 
-import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.history.Restores;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
 import io.schism.results.FaultWindow;
-import io.schism.results.RunRecord;
+import io.schism.results.RunInfo;
 import io.schism.results.cluster.Diagram.Span;
 import io.schism.results.cluster.Roles.LeaderInterval;
-import io.schism.results.metrics.RecordedCall;
+import io.schism.results.metrics.RecordedCall.Ending;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,61 +35,145 @@ final class CoverageCounter {
     /** Faults that keep a process dead until they are healed. Other faults can take a node down without killing it. */
     private static final Set<String> KILLS = Set.of("kill", "terminate", "power", "memory", "corrupt-file");
 
-    private final RunRecord run;
-    private final @Nullable Long snapshots;
+    /** The number of leases and of partitions that a {@link Tally} remembers. */
+    private static final int MAX_REMEMBERED = 2_000;
+
+    private final RunInfo info;
+    private final ClusterEvents events;
     /** All injected faults. Includes unverified faults, because those may still have stopped a node. */
     private final List<FaultWindow> begun;
 
     private final List<FaultWindow> faults;
+    private final List<FaultWindow> kills;
     private final Roles roles;
     private final List<Leadership> leadership;
-    private final List<RecordedCall> calls;
-    private final List<RecordedCall> reads = new ArrayList<>();
-    private final List<RecordedCall> writes = new ArrayList<>();
 
-    CoverageCounter(RunRecord run, @Nullable Long snapshots) {
-        this.run = run;
-        this.snapshots = snapshots;
-        this.begun =
-                run.faults().stream().filter(fault -> fault.begun() != null).toList();
-        this.faults = begun.stream().filter(FaultWindow::verified).toList();
-        this.calls = RecordedCall.of(run.history());
-        long end = run.history().size() == 0
-                ? 0
-                : run.history().get(run.history().size() - 1).time();
-        this.roles = Roles.of(run, end);
-        this.leadership = roles.leaderIntervals().stream().map(this::leadership).toList();
-        for (RecordedCall call : calls) {
-            OperationKind kind = OperationKind.of(call.invocation());
-            // Skip local (serializable) reads: they are allowed to be stale, so they cannot reveal a bug at a stale
-            // leader or an isolated node.
-            if (kind == OperationKind.READ && sent(call) && !OperationKind.isLocalRead(call.invocation())) {
-                reads.add(call);
-            } else if (kind == OperationKind.WRITE && call.attempted()) {
-                writes.add(call);
+    /** The counts of the calls so far, and what later calls are compared with. */
+    static final class Tally {
+        private final Map<Coverage, Long> counts = new EnumMap<>(Coverage.class);
+        /** The time at which each lease was granted, or {@link Long#MAX_VALUE} once the lease has been counted. */
+        private final Map<Object, Long> granted = new LinkedHashMap<>();
+        /** The end of the first write that an isolated node missed. */
+        private final Map<Isolation, Long> firstMissedWrite = new LinkedHashMap<>();
+        /** The threads whose watch is established, and of those the threads whose watch is interrupted. */
+        private final Set<Integer> established = new HashSet<>();
+
+        private final Set<Integer> interrupted = new HashSet<>();
+
+        Tally copy() {
+            Tally copy = new Tally();
+            copy.counts.putAll(counts);
+            copy.granted.putAll(granted);
+            copy.firstMissedWrite.putAll(firstMissedWrite);
+            copy.established.addAll(established);
+            copy.interrupted.addAll(interrupted);
+            return copy;
+        }
+
+        private void add(Coverage item, long count) {
+            counts.merge(item, count, Long::sum);
+        }
+
+        private long get(Coverage item) {
+            return counts.getOrDefault(item, 0L);
+        }
+
+        private void forgetOldest() {
+            for (Map<?, Long> map : List.<Map<?, Long>>of(granted, firstMissedWrite)) {
+                while (map.size() > MAX_REMEMBERED) {
+                    map.remove(map.keySet().iterator().next());
+                }
             }
         }
     }
 
-    /** Returns whether the request may have reached a node. */
-    private static boolean sent(RecordedCall call) {
-        return call.attempted() && call.errorKind() != ErrorKind.NOT_SENT;
+    private record Isolation(long fault, String node) {}
+
+    /**
+     * Indexes the events.
+     *
+     * @param end the time of the latest operation, in nanoseconds
+     */
+    CoverageCounter(RunInfo info, ClusterEvents events, long end) {
+        this.info = info;
+        this.events = events;
+        this.begun =
+                events.faults().stream().filter(fault -> fault.begun() != null).toList();
+        this.faults = begun.stream().filter(FaultWindow::verified).toList();
+        this.kills = faults.stream().filter(CoverageCounter::kills).toList();
+        this.roles = Roles.of(info.nodes(), events.roles(), begun, restores(begun), end);
+        this.leadership = roles.leaderIntervals().stream().map(this::leadership).toList();
+    }
+
+    private static Restores restores(List<FaultWindow> begun) {
+        return new Restores(begun.stream()
+                .filter(fault -> fault.fault().equals("restore"))
+                .map(fault -> new FaultPeriod(
+                        fault.id(),
+                        fault.fault(),
+                        fault.name(),
+                        fault.targets(),
+                        fault.down(),
+                        List.of(),
+                        Roles.injectionStart(fault),
+                        healed(fault),
+                        fault.healed() != null))
+                .toList());
+    }
+
+    /** Adds calls to the tally. They must be in order of completion, and follow those that it already has. */
+    void count(List<CoveredCall> calls, Tally tally) {
+        // Skip local (serializable) reads: they are allowed to be stale, so they cannot reveal a bug at a stale leader
+        // or an isolated node.
+        List<CoveredCall> reads = calls.stream()
+                .filter(call -> call.kind() == OperationKind.READ && call.sent() && !call.local())
+                .toList();
+        List<CoveredCall> writes = calls.stream()
+                .filter(call -> call.kind() == OperationKind.WRITE && call.attempted())
+                .toList();
+        tally.add(Coverage.STALE_LEADER_READ, readsAtStaleLeader(reads));
+        tally.add(Coverage.WRITE_IN_FLIGHT, writesAtChangeOfLeader(writes));
+        tally.add(Coverage.ISOLATED_NODE_READ, readsAtIsolatedNode(reads, writes, tally));
+        tally.add(Coverage.WRITE_BEFORE_POWER_FAILURE, writesBeforePowerFailure(writes));
+        tally.add(Coverage.LEASE_ACROSS_LEADERS, leasesOlderThanLeader(calls, tally));
+        tally.add(Coverage.WATCH_RESUMED, watchesResumed(calls, tally));
+        tally.add(Coverage.RESPONSE_AFTER_RESTART, responsesAfter(calls, CoverageCounter::kills));
+        tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, Roles::pauses));
+        tally.add(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority(writes));
+        tally.add(
+                Coverage.INDETERMINATE_WRITE,
+                writes.stream()
+                        .filter(write -> write.ending() == Ending.INDETERMINATE)
+                        .count());
+        tally.add(
+                Coverage.COMPACTION,
+                calls.stream()
+                        .filter(call -> call.f().equals("compact") && call.ok())
+                        .count());
+        tally.forgetOldest();
     }
 
     /**
-     * Returns how often each condition occurred. The count is null if this run lacks the data to detect the condition.
+     * Returns how often each condition occurred, given the tally of all calls. The count is null if this run lacks the
+     * data to detect the condition.
      */
-    Map<Coverage, @Nullable Long> counts() {
-        boolean leaders = !run.roles().isEmpty();
-        boolean nodes = run.info().hasPinnedClients();
+    Map<Coverage, @Nullable Long> counts(Tally tally) {
+        boolean leaders = !events.roles().isEmpty();
+        boolean nodes = info.hasPinnedClients();
         Map<Coverage, @Nullable Long> counts = new EnumMap<>(Coverage.class);
-        counts.put(Coverage.STALE_LEADER_READ, countIfObservable(leaders && nodes, this::readsAtStaleLeader));
-        counts.put(Coverage.WRITE_IN_FLIGHT, countIfObservable(leaders, this::writesAtChangeOfLeader));
-        counts.put(Coverage.ISOLATED_NODE_READ, countIfObservable(nodes, this::readsAtIsolatedNode));
-        counts.put(Coverage.WRITE_BEFORE_POWER_FAILURE, writesBeforePowerFailure());
-        counts.put(Coverage.SNAPSHOT_INSTALLED, snapshots);
-        counts.put(Coverage.LEASE_ACROSS_LEADERS, countIfObservable(leaders, this::leasesOlderThanLeader));
-        counts.put(Coverage.WATCH_RESUMED, countIfObservable(nodes, this::watchesResumed));
+        BiConsumer<Coverage, Boolean> fromTally =
+                (item, observable) -> counts.put(item, countIfObservable(observable, () -> tally.get(item)));
+        fromTally.accept(Coverage.STALE_LEADER_READ, leaders && nodes);
+        fromTally.accept(Coverage.WRITE_IN_FLIGHT, leaders);
+        fromTally.accept(Coverage.ISOLATED_NODE_READ, nodes);
+        fromTally.accept(Coverage.WRITE_BEFORE_POWER_FAILURE, true);
+        fromTally.accept(Coverage.LEASE_ACROSS_LEADERS, leaders);
+        fromTally.accept(Coverage.WATCH_RESUMED, nodes);
+        fromTally.accept(Coverage.RESPONSE_AFTER_RESTART, nodes);
+        fromTally.accept(Coverage.RESPONSE_AFTER_PAUSE, nodes);
+        fromTally.accept(Coverage.WRITE_WITHOUT_QUORUM, true);
+        fromTally.accept(Coverage.INDETERMINATE_WRITE, true);
+        counts.put(Coverage.SNAPSHOT_INSTALLED, events.snapshots());
         counts.put(
                 Coverage.MEMBERSHIP_CHANGE, countFaults(fault -> fault.fault().equals("membership")));
         counts.put(
@@ -98,25 +182,10 @@ final class CoverageCounter {
         counts.put(
                 Coverage.STALE_LEADER,
                 countIfObservable(leaders, () -> staleLeaders().size()));
-        counts.put(
-                Coverage.RESPONSE_AFTER_RESTART,
-                countIfObservable(
-                        nodes,
-                        () -> responsesAfter(fault -> KILLS.contains(fault.fault()) || Roles.restartsAtOnce(fault))));
-        counts.put(Coverage.RESPONSE_AFTER_PAUSE, countIfObservable(nodes, () -> responsesAfter(Roles::pauses)));
         counts.put(Coverage.FULL_CLUSTER_STOP, fullClusterStops());
-        counts.put(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority());
-        counts.put(
-                Coverage.INDETERMINATE_WRITE,
-                writes.stream()
-                        .filter(write -> write.outcome() == Operation.Type.INFO)
-                        .count());
         counts.put(
                 Coverage.COMPACTION,
-                calls.stream()
-                                .filter(call ->
-                                        call.invocation().f().equals("compact") && call.outcome() == Operation.Type.OK)
-                                .count()
+                tally.get(Coverage.COMPACTION)
                         + countFaults(fault -> fault.fault().equals("maintenance")
                                 && fault.variant().equals("compact")));
         counts.put(Coverage.CLOCK_FAULT, countFaults(fault -> fault.fault().equals("clock")));
@@ -136,16 +205,12 @@ final class CoverageCounter {
         return faults.stream().filter(kind).count();
     }
 
-    private String nodeOf(RecordedCall call) {
-        return run.info().nodeOf(call.invocation().process());
+    private String nodeOf(CoveredCall call) {
+        return info.nodeOf(call.process());
     }
 
-    private static boolean open(RecordedCall call, long time) {
-        return call.invocation().time() < time && end(call) > time;
-    }
-
-    private static long end(RecordedCall call) {
-        return call.completion() == null ? Long.MAX_VALUE : call.completion().time();
+    private static boolean kills(FaultWindow fault) {
+        return KILLS.contains(fault.fault()) || Roles.restartsAtOnce(fault);
     }
 
     private static long healed(FaultWindow fault) {
@@ -216,43 +281,41 @@ final class CoverageCounter {
      * Counts reads at a stale leader. This includes reads pending at a paused leader, which receives them when it
      * resumes, before it steps down.
      */
-    private long readsAtStaleLeader() {
+    private long readsAtStaleLeader(List<CoveredCall> reads) {
         List<StaleLeader> staleLeaders = staleLeaders();
         return reads.stream()
                 .filter(read -> staleLeaders.stream()
                         .anyMatch(old -> nodeOf(read)
                                         .equals(old.leadership().reign().node())
-                                && read.invocation().time() < old.leadership().until()
-                                && end(read) > old.from()
+                                && read.start() < old.leadership().until()
+                                && read.end() > old.from()
                                 && ((old.leadership().steppedDown()
-                                                && open(read, old.leadership().until()))
+                                                && read.openAt(old.leadership().until()))
                                         || !stopped(read))
                                 && !partitionedFromClients(read)))
                 .count();
     }
 
     /** Returns whether the call's node may have been down at any time while the call was open. */
-    private boolean stopped(RecordedCall call) {
+    private boolean stopped(CoveredCall call) {
         String node = nodeOf(call);
         return begun.stream()
                 .anyMatch(fault -> fault.down().contains(node)
-                        && Roles.injectionStart(fault) < end(call)
-                        && healed(fault) > call.invocation().time());
+                        && Roles.injectionStart(fault) < call.end()
+                        && healed(fault) > call.start());
     }
 
     /** Returns whether the call's node was partitioned from the clients when the call was sent. */
-    private boolean partitionedFromClients(RecordedCall call) {
+    private boolean partitionedFromClients(CoveredCall call) {
         Link link = new Link(Node.CLIENTS, new Node(nodeOf(call)));
-        return begun.stream()
-                .anyMatch(fault -> fault.cut().contains(link)
-                        && isActive(fault, call.invocation().time()));
+        return begun.stream().anyMatch(fault -> fault.cut().contains(link) && isActive(fault, call.start()));
     }
 
     /** Counts the writes that were open at the instant a leader stepped down, died or was superseded. */
-    private long writesAtChangeOfLeader() {
+    private long writesAtChangeOfLeader(List<CoveredCall> writes) {
         List<Change> changes = changes();
         return writes.stream()
-                .filter(write -> sent(write) && changes.stream().anyMatch(change -> open(write, change.from())))
+                .filter(write -> write.sent() && changes.stream().anyMatch(change -> write.openAt(change.from())))
                 .count();
     }
 
@@ -260,30 +323,30 @@ final class CoverageCounter {
      * Counts reads at a node whose inbound peer links are all cut, sent after another node acknowledged a write that
      * the isolated node cannot have received.
      */
-    private long readsAtIsolatedNode() {
-        Set<RecordedCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
+    private long readsAtIsolatedNode(List<CoveredCall> reads, List<CoveredCall> writes, Tally tally) {
+        Set<CoveredCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
         for (FaultWindow fault : faults) {
             if (!fault.fault().equals("partition")) {
                 continue; // flapping links let some traffic through
             }
-            for (String node : run.info().nodes()) {
-                List<Link> inwards = run.info().nodes().stream()
+            for (String node : info.nodes()) {
+                List<Link> inwards = info.nodes().stream()
                         .filter(other -> !other.equals(node))
                         .map(other -> new Link(other, node))
                         .toList();
                 if (inwards.isEmpty() || !fault.cut().containsAll(inwards)) {
                     continue;
                 }
-                long newer = writes.stream()
-                        .filter(write -> write.invocation().time() > CauseContext.begun(fault)
-                                && write.outcome() == Operation.Type.OK)
+                long first = writes.stream()
+                        .filter(write -> write.start() > CauseContext.begun(fault) && write.ok())
                         .filter(write -> !nodeOf(write).equals(node))
-                        .mapToLong(CoverageCounter::end)
+                        .mapToLong(CoveredCall::end)
                         .min()
                         .orElse(Long.MAX_VALUE);
+                long newer = tally.firstMissedWrite.merge(new Isolation(fault.id(), node), first, Math::min);
                 reads.stream()
-                        .filter(read -> read.invocation().time() > newer
-                                && read.invocation().time() < healed(fault)
+                        .filter(read -> read.start() > newer
+                                && read.start() < healed(fault)
                                 && nodeOf(read).equals(node)
                                 && !partitionedFromClients(read)
                                 && !stopped(read))
@@ -294,91 +357,76 @@ final class CoverageCounter {
     }
 
     /** Counts writes acknowledged just before a power failure or during its injection, when fsync is blocked. */
-    private long writesBeforePowerFailure() {
+    private long writesBeforePowerFailure(List<CoveredCall> writes) {
         List<FaultWindow> failures =
                 faults.stream().filter(fault -> fault.fault().equals("power")).toList();
         return writes.stream()
-                .filter(write -> write.outcome() == Operation.Type.OK
+                .filter(write -> write.ok()
                         && failures.stream()
-                                .anyMatch(fault -> end(write) > Roles.injectionStart(fault) - SECOND
-                                        && end(write) < CauseContext.begun(fault)))
+                                .anyMatch(fault -> write.end() > Roles.injectionStart(fault) - SECOND
+                                        && write.end() < CauseContext.begun(fault)))
                 .count();
     }
 
     /** Counts leases that were renewed under a different leader from the one that granted them. */
-    private long leasesOlderThanLeader() {
+    private long leasesOlderThanLeader(List<CoveredCall> calls, Tally tally) {
         List<Change> changes = changes();
-        Map<Object, Long> granted = new HashMap<>();
-        Set<Object> older = new HashSet<>();
-        for (RecordedCall call : calls) {
-            Operation completion = call.completion();
-            if (completion == null || completion.type() != Operation.Type.OK) {
+        long older = 0;
+        for (CoveredCall call : calls) {
+            Object lease = call.lease();
+            if (lease == null) {
                 continue;
             }
-            if (completion.f().equals("grant")) {
-                granted.put(lease(completion), completion.time());
-            } else if (completion.f().equals("renew") || completion.f().equals("keep-alive")) {
-                long since = granted.getOrDefault(lease(completion), Long.MAX_VALUE);
-                if (changes.stream()
-                        .anyMatch(change ->
-                                since < change.from() && call.invocation().time() > change.to())) {
-                    older.add(lease(completion));
-                }
+            Long since = tally.granted.get(lease);
+            if (since != null && since == Long.MAX_VALUE) {
+                continue;
+            }
+            if (call.f().equals("grant")) {
+                tally.granted.put(lease, call.end());
+            } else if (since != null
+                    && changes.stream().anyMatch(change -> since < change.from() && call.start() > change.to())) {
+                tally.granted.put(lease, Long.MAX_VALUE);
+                older++;
             }
         }
-        return older.size();
-    }
-
-    private static Object lease(Operation completion) {
-        Object named = completion.value() instanceof Map<?, ?> value ? value.get("lease") : null;
-        return named != null ? named : String.valueOf(completion.key());
+        return older;
     }
 
     /**
      * Counts watches that delivered events again after their node was unavailable. A watch that restarts because its
      * revision was compacted does not count.
      */
-    private long watchesResumed() {
-        Set<Integer> interrupted = new HashSet<>();
-        Set<Integer> established = new HashSet<>();
+    private long watchesResumed(List<CoveredCall> calls, Tally tally) {
         long resumed = 0;
-        for (RecordedCall call : calls) {
-            if (!call.invocation().f().equals("changes")
-                    && !call.invocation().f().equals("watch")) {
+        for (CoveredCall call : calls) {
+            if (!call.isWatch()) {
                 continue;
             }
-            int thread = call.invocation().process() % Math.max(1, run.info().concurrency());
-            if (call.outcome() == Operation.Type.OK) {
-                established.add(thread);
-                resumed += deliveredEvents(call) && interrupted.remove(thread) ? 1 : 0;
+            int thread = call.process() % Math.max(1, info.concurrency());
+            if (call.ok()) {
+                tally.established.add(thread);
+                resumed += call.deliveredEvents() && tally.interrupted.remove(thread) ? 1 : 0;
             } else if (call.ending().served()) {
-                established.remove(thread);
-                interrupted.remove(thread);
-            } else if (established.contains(thread)) {
-                interrupted.add(thread);
+                tally.established.remove(thread);
+                tally.interrupted.remove(thread);
+            } else if (tally.established.contains(thread)) {
+                tally.interrupted.add(thread);
             }
         }
         return resumed;
-    }
-
-    private static boolean deliveredEvents(RecordedCall call) {
-        return call.completion() != null
-                && call.completion().value() instanceof Map<?, ?> value
-                && Stream.of(value.get("changes"), value.get("responses"))
-                        .anyMatch(changes -> changes instanceof List<?> list && !list.isEmpty());
     }
 
     /**
      * Counts the reads and writes that a node served within 1 s of resuming or restarting after a fault that matches
      * {@code stop}.
      */
-    private long responsesAfter(Predicate<FaultWindow> stop) {
+    private long responsesAfter(List<CoveredCall> calls, Predicate<FaultWindow> stop) {
         List<FaultWindow> stops = faults.stream().filter(stop).toList();
         return calls.stream()
-                .filter(call -> call.served() && OperationKind.of(call.invocation()) != OperationKind.BOOKKEEPING)
+                .filter(call -> call.served() && call.kind() != OperationKind.BOOKKEEPING)
                 .filter(call -> stops.stream()
-                        .anyMatch(fault -> end(call) > resumed(fault)
-                                && end(call) - resumed(fault) < SECOND
+                        .anyMatch(fault -> call.end() > resumed(fault)
+                                && call.end() - resumed(fault) < SECOND
                                 && fault.down().contains(nodeOf(call))))
                 .count();
     }
@@ -390,30 +438,27 @@ final class CoverageCounter {
     /** Returns the nodes whose process is dead at the given time. */
     private Set<String> dead(long time) {
         Set<String> dead = new HashSet<>();
-        faults.stream()
-                .filter(fault -> KILLS.contains(fault.fault()) || Roles.restartsAtOnce(fault))
-                .filter(fault -> CauseContext.begun(fault) <= time && time <= resumed(fault))
-                .forEach(fault -> dead.addAll(fault.down()));
+        for (FaultWindow fault : kills) {
+            if (CauseContext.begun(fault) <= time && time <= resumed(fault)) {
+                dead.addAll(fault.down());
+            }
+        }
         return dead;
     }
 
     /** Counts how often the whole cluster went down, that is, how often the last running node died. */
     private long fullClusterStops() {
-        List<String> nodes = run.info().nodes();
-        return faults.stream()
+        return kills.stream()
                 .mapToLong(CauseContext::begun)
                 .distinct()
-                .filter(time -> dead(time).containsAll(nodes) && !dead(time - 1).containsAll(nodes))
+                .filter(time ->
+                        dead(time).containsAll(info.nodes()) && !dead(time - 1).containsAll(info.nodes()))
                 .count();
     }
 
-    private long writesWithoutMajority() {
-        if (faults.stream().allMatch(fault -> fault.down().isEmpty())) {
-            return 0;
-        }
+    private long writesWithoutMajority(List<CoveredCall> writes) {
         return writes.stream()
-                .filter(write -> 2 * dead(write.invocation().time()).size()
-                        > run.info().nodes().size())
+                .filter(write -> 2 * dead(write.start()).size() > info.nodes().size())
                 .count();
     }
 }

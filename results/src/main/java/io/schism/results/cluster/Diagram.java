@@ -129,7 +129,7 @@ public record Diagram(
      * otherwise windows around as many notable times as fit that limit.
      */
     private List<long[]> detailedRanges(List<Long> notable) {
-        if (calls.size() <= MAX_CALLS) {
+        if (drawsAllCalls()) {
             return List.of(new long[] {0, end});
         }
         List<long[]> detailedRanges = new ArrayList<>();
@@ -145,6 +145,10 @@ public record Diagram(
             }
         }
         return union(detailedRanges);
+    }
+
+    boolean drawsAllCalls() {
+        return calls.size() <= MAX_CALLS;
     }
 
     private static List<long[]> union(List<long[]> windows) {

@@ -1,12 +1,10 @@
 package io.schism.results.cluster;
 
-import io.schism.checkers.history.History;
-import io.schism.checkers.history.Operation;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * a quorum. Such a read is a violation only if it missed a newer write, which a longer partition makes more likely.
  * Stateless.
  */
-public final class NearMisses {
+final class NearMisses {
     /** Reads this close to the recorded heal time are ignored, because the partition may already have ended. */
     private static final long HEAL_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -25,11 +23,11 @@ public final class NearMisses {
      *
      * @param time nanoseconds since the start of the run
      */
-    public static boolean since(long time, RunInfo info, List<FaultWindow> faults, History history) {
-        return info.hasPinnedClients() && faults.stream().anyMatch(fault -> occurredDuring(fault, time, info, history));
+    static boolean since(long time, RunInfo info, List<FaultWindow> faults, Collection<CoveredCall> calls) {
+        return info.hasPinnedClients() && faults.stream().anyMatch(fault -> occurredDuring(fault, time, info, calls));
     }
 
-    private static boolean occurredDuring(FaultWindow fault, long time, RunInfo info, History history) {
+    private static boolean occurredDuring(FaultWindow fault, long time, RunInfo info, Collection<CoveredCall> calls) {
         Long begun = fault.begun();
         Long healed = fault.healed();
         if (!fault.fault().equals("partition")
@@ -43,20 +41,12 @@ public final class NearMisses {
                 .filter(node -> 2 * reachableCount(node, info.nodes(), fault.cut())
                         <= info.nodes().size())
                 .toList();
-        for (int i = history.size() - 1; i >= 0 && history.get(i).time() > begun; i--) {
-            Operation response = history.get(i);
-            if (response.ofClient()
-                    && response.type() == Operation.Type.OK
-                    && response.time() < healed - HEAL_MARGIN_NANOS) {
-                Operation request = history.get(history.pairOf(i));
-                if (request.time() > begun
-                        && isLinearizableRead(request)
-                        && minority.contains(info.nodeOf(request.process()))) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return calls.stream()
+                .anyMatch(call -> call.ok()
+                        && call.start() > begun
+                        && call.end() < healed - HEAL_MARGIN_NANOS
+                        && isLinearizableRead(call)
+                        && minority.contains(info.nodeOf(call.process())));
     }
 
     /** Returns the number of nodes that this node can reach, including itself. */
@@ -67,9 +57,7 @@ public final class NearMisses {
                 .count();
     }
 
-    private static boolean isLinearizableRead(Operation request) {
-        boolean mayBeStale = request.value() instanceof Map<?, ?> read
-                && (read.containsKey("serializable") || read.containsKey("at"));
-        return (request.f().equals("read") || request.f().equals("get")) && !mayBeStale;
+    private static boolean isLinearizableRead(CoveredCall call) {
+        return (call.f().equals("read") || call.f().equals("get")) && !call.local() && !call.historical();
     }
 }

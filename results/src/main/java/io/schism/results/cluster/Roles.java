@@ -7,6 +7,7 @@ import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Diagram.Span;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
 final class Roles {
     private final Map<String, List<Span>> spans = new LinkedHashMap<>();
 
+    private final List<LeaderInterval> leaderIntervals = new ArrayList<>();
     private final Restores restores;
 
     private Roles(Restores restores) {
@@ -24,16 +26,25 @@ final class Roles {
     }
 
     static Roles of(RunRecord run, long end) {
-        Roles roles = new Roles(Restores.in(run.history()));
-        for (String node : run.info().nodes()) {
-            List<RoleChange> changes = run.roles().stream()
-                    .filter(change -> change.node().equals(node))
-                    .toList();
-            List<FaultWindow> deaths = run.faults().stream()
+        return of(run.info().nodes(), run.roles(), run.faults(), Restores.in(run.history()), end);
+    }
+
+    static Roles of(List<String> nodes, List<RoleChange> all, List<FaultWindow> faults, Restores restores, long end) {
+        Roles roles = new Roles(restores);
+        for (String node : nodes) {
+            List<RoleChange> changes =
+                    all.stream().filter(change -> change.node().equals(node)).toList();
+            List<FaultWindow> deaths = faults.stream()
                     .filter(fault -> fault.begun() != null && fault.down().contains(node))
                     .toList();
-            roles.spans.put(node, spans(changes, deaths, end));
+            List<Span> own = spans(changes, deaths, end);
+            roles.spans.put(node, own);
+            own.stream()
+                    .filter(span -> span.role() == Role.LEADER)
+                    .forEach(span -> roles.leaderIntervals.add(new LeaderInterval(node, span)));
         }
+        roles.leaderIntervals.sort(
+                Comparator.comparingLong(interval -> interval.span().from()));
         return roles;
     }
 
@@ -74,9 +85,9 @@ final class Roles {
             long from = change.time();
             long next = i + 1 < changes.size() ? changes.get(i + 1).since() : end;
             long to = deaths.stream()
+                    .filter(fault -> CauseContext.begun(fault) > from && CauseContext.begun(fault) < next)
                     .filter(fault -> mayEnd(fault, from))
                     .map(CauseContext::begun)
-                    .filter(death -> death < next)
                     .findFirst()
                     .orElse(next);
             if (role == null || (to <= from && i + 1 < changes.size())) {
@@ -117,13 +128,7 @@ final class Roles {
 
     /** Returns all leader intervals, ordered by start time. */
     List<LeaderInterval> leaderIntervals() {
-        List<LeaderInterval> leaderIntervals = new ArrayList<>();
-        spans.forEach((node, own) -> own.stream()
-                .filter(span -> span.role() == Role.LEADER)
-                .forEach(span -> leaderIntervals.add(new LeaderInterval(node, span))));
-        leaderIntervals.sort(
-                Comparator.comparingLong(interval -> interval.span().from()));
-        return leaderIntervals;
+        return Collections.unmodifiableList(leaderIntervals);
     }
 
     /** A period in which a node was the leader. */

@@ -12,6 +12,7 @@ import io.schism.results.cluster.Diagram.Gap;
 import io.schism.results.cluster.Diagram.Part;
 import io.schism.results.cluster.Diagram.Partition;
 import io.schism.results.metrics.RecordedCall;
+import io.schism.results.metrics.TimeSeries;
 import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,11 +38,13 @@ public final class RunDiagram {
     private final @Nullable Violation violation;
     private final @Nullable Cause cause;
     private final Roles roles;
+    private final Focus focus;
 
     private RunDiagram(RunRecord run, long end) {
         this.run = run;
         this.violation = Violation.of(run).orElse(null);
         this.roles = Roles.of(run, end);
+        this.focus = Focus.of(run);
         this.cause = violation == null
                 ? null
                 : Cause.of(new CauseContext(run, roles, violation)).orElse(null);
@@ -50,16 +53,15 @@ public final class RunDiagram {
                 Stream.concat(run.info().nodes().stream(), services(run))
                         .map(node -> new Diagram.Node(
                                 node,
-                                roles.of(node),
-                                gaps(run, end, fault -> fault.down().contains(node), FaultWindow::name),
+                                focus.spans(roles.of(node)),
+                                gaps(end, fault -> fault.down().contains(node), FaultWindow::name),
                                 gaps(
-                                        run,
                                         end,
                                         fault -> fault.fault().equals("clock")
                                                 && fault.targets().contains(node),
                                         fault -> clock(fault, node))))
                         .toList(),
-                run.faults().stream()
+                focus.faults().stream()
                         .filter(fault -> fault.begun() != null && !fault.cut().isEmpty())
                         .map(fault -> new Partition(
                                 CauseContext.begun(fault),
@@ -135,10 +137,39 @@ public final class RunDiagram {
             notable.add(Violation.end(violation.offending()));
             violation.calls().forEach(call -> notable.add(call.invocation().time()));
         }
-        roles.leaderIntervals().forEach(reign -> notable.add(reign.span().from()));
+        roles.leaderIntervals().stream()
+                .map(reign -> reign.span().from())
+                .filter(focus::hasCallsAt)
+                .forEach(notable::add);
         Map<String, @Nullable Object> json = new LinkedHashMap<>(diagram.json(notable));
+        if (run.isExcerpt()) {
+            // The diagram has only the calls of the excerpt, so the counts come from the aggregates.
+            TimeSeries series = run.activity().series();
+            json.put("interval", series.slice());
+            json.put(
+                    "counts",
+                    diagram.nodes().stream()
+                            .map(node -> counts(series, node.name()))
+                            .toList());
+            if (diagram.drawsAllCalls()) {
+                json.put("detailedRanges", focus.callRanges());
+            }
+        }
         json.put("view", view());
         return json;
+    }
+
+    private static List<List<Integer>> counts(TimeSeries series, String name) {
+        return series.nodes().stream()
+                .filter(node -> node.name().equals(name))
+                .map(node -> List.of(node.served(), node.unavailable(), node.indeterminate()))
+                .findFirst()
+                .orElse(List.of(List.of(), List.of(), List.of()));
+    }
+
+    /** Returns a caption that says which part of a long run the diagram draws, or an empty string if it draws all. */
+    public String extent() {
+        return focus.describeExtent();
     }
 
     /**
@@ -159,9 +190,8 @@ public final class RunDiagram {
         return new long[] {Math.max(0, from - margin), Math.min(diagram.end(), to + margin)};
     }
 
-    private static List<Gap> gaps(
-            RunRecord run, long end, Predicate<FaultWindow> filter, Function<FaultWindow, String> label) {
-        return run.faults().stream()
+    private List<Gap> gaps(long end, Predicate<FaultWindow> filter, Function<FaultWindow, String> label) {
+        return focus.faults().stream()
                 .filter(fault -> fault.begun() != null)
                 .filter(filter)
                 .map(fault -> new Gap(CauseContext.begun(fault), healed(fault, end), label.apply(fault)))

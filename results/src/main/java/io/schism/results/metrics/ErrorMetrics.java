@@ -5,6 +5,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.RunInfo;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,21 +22,6 @@ import java.util.Map;
 public record ErrorMetrics(String kind, RecordedCall.Ending ending, long total, List<Long> byNode) {
     public ErrorMetrics {
         byNode = List.copyOf(byNode);
-    }
-
-    /** Returns one entry per kind of error, most frequent first. */
-    public static List<ErrorMetrics> of(List<RecordedCall> calls, RunInfo info) {
-        Map<String, List<RecordedCall>> kinds = new LinkedHashMap<>();
-        for (RecordedCall call : calls) {
-            if (call.ending() != RecordedCall.Ending.OK) {
-                kinds.computeIfAbsent(call.ending() + kind(call), none -> new ArrayList<>())
-                        .add(call);
-            }
-        }
-        return kinds.values().stream()
-                .map(group -> of(group.get(0), group, info))
-                .sorted(Comparator.comparingLong(ErrorMetrics::total).reversed())
-                .toList();
     }
 
     /**
@@ -56,17 +42,49 @@ public record ErrorMetrics(String kind, RecordedCall.Ending ending, long total, 
                 : UnexpectedErrors.withoutNumbers(UnexpectedErrors.message(completion));
     }
 
-    private static ErrorMetrics of(RecordedCall first, List<RecordedCall> group, RunInfo info) {
-        List<String> nodes = !info.hasPinnedClients() ? List.of() : info.nodes();
-        return new ErrorMetrics(
-                kind(first),
-                first.ending(),
-                group.size(),
-                nodes.stream()
-                        .map(node -> group.stream()
-                                .filter(call ->
-                                        info.nodeOf(call.invocation().process()).equals(node))
-                                .count())
-                        .toList());
+    /** Counts errors as calls complete. Not thread-safe. */
+    static final class Builder {
+        /** The number of kinds beyond which further kinds are counted together. */
+        private static final int MAX_KINDS = 1_000;
+
+        private final RunInfo info;
+        private final List<String> nodes;
+        /** The count of each node, followed by the total. */
+        private final Map<Key, long[]> counts = new LinkedHashMap<>();
+
+        private record Key(String kind, RecordedCall.Ending ending) {}
+
+        Builder(RunInfo info) {
+            this.info = info;
+            this.nodes = info.hasPinnedClients() ? info.nodes() : List.of();
+        }
+
+        void add(RecordedCall call) {
+            if (call.ending() == RecordedCall.Ending.OK) {
+                return;
+            }
+            Key key = new Key(kind(call), call.ending());
+            if (counts.size() >= MAX_KINDS && !counts.containsKey(key)) {
+                key = new Key("other errors", call.ending());
+            }
+            long[] count = counts.computeIfAbsent(key, none -> new long[nodes.size() + 1]);
+            count[nodes.size()]++;
+            int node = nodes.indexOf(info.nodeOf(call.invocation().process()));
+            if (node >= 0) {
+                count[node]++;
+            }
+        }
+
+        /** Returns one entry per kind of error, most frequent first. */
+        List<ErrorMetrics> build() {
+            List<ErrorMetrics> errors = new ArrayList<>();
+            counts.forEach((key, count) -> errors.add(new ErrorMetrics(
+                    key.kind(),
+                    key.ending(),
+                    count[nodes.size()],
+                    Arrays.stream(count, 0, nodes.size()).boxed().toList())));
+            errors.sort(Comparator.comparingLong(ErrorMetrics::total).reversed());
+            return List.copyOf(errors);
+        }
     }
 }

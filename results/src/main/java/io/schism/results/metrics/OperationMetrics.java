@@ -1,10 +1,7 @@
 package io.schism.results.metrics;
 
 import io.schism.checkers.history.OperationKind;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
@@ -32,47 +29,16 @@ public record OperationMetrics(
         long p95,
         long p99,
         long max) {
-    private static final String ALL = "all reads and writes";
 
     private static final int DIGITS = 3;
-
-    /**
-     * Returns one entry per operation name, in order of appearance, followed by the total of all reads and writes. The
-     * total is omitted if it would repeat the only entry.
-     */
-    static List<OperationMetrics> of(List<RecordedCall> calls) {
-        Map<String, Count> counts = new LinkedHashMap<>();
-        Count all = new Count();
-        for (RecordedCall call : calls) {
-            counts.computeIfAbsent(call.invocation().f(), f -> new Count()).add(call);
-            if (call.kind() != OperationKind.BOOKKEEPING) {
-                all.add(call);
-            }
-        }
-        List<OperationMetrics> metrics = new ArrayList<>();
-        counts.forEach((f, count) -> metrics.add(count.metrics(f)));
-        OperationMetrics total = all.metrics(ALL);
-        if (metrics.size() != 1 || total.total() == 0) {
-            metrics.add(total);
-        }
-        return metrics;
-    }
-
-    /**
-     * Returns the combined metrics of all calls of one kind, such as reads. The result's {@code f} is the kind's id.
-     */
-    static OperationMetrics of(OperationKind kind, List<RecordedCall> calls) {
-        Count count = new Count();
-        calls.stream().filter(call -> call.kind() == kind).forEach(count::add);
-        return count.metrics(kind.id());
-    }
 
     /** Returns the total number of calls. */
     public long total() {
         return ok + preconditionFailed + unavailable + info;
     }
 
-    private static final class Count {
+    /** Counts calls. Not thread-safe. */
+    static final class Count {
         private final Histogram latencies = new Histogram(DIGITS);
         private final Map<RecordedCall.Ending, Long> endings = new EnumMap<>(RecordedCall.Ending.class);
 

@@ -40,7 +40,7 @@ public final class Page {
      */
     public static String withCharts(
             String title, String template, Object model, Map<String, ? extends @Nullable Object> data) {
-        return withData(title, template, model, data, "cluster.js", "timeline.js", "charts.js");
+        return withData(title, template, model, data, "cluster.js", "timeline.js", "charts.js", "resources.js");
     }
 
     /** Renders a page with trend charts. The parameters are those of {@link #withCharts}. */

@@ -1,164 +1,113 @@
 package io.schism.results.report;
 
 import io.schism.checkers.Formats;
-import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
 import io.schism.results.FaultWindow;
-import io.schism.results.RunInfo;
-import io.schism.results.metrics.RecordedCall;
+import io.schism.results.metrics.RecordedCall.Ending;
+import io.schism.results.metrics.TimeSeries;
+import io.schism.results.metrics.TimeSeries.NodeCounts;
+import io.schism.results.metrics.TimeSeries.Point;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The data for {@code charts.js}. Its size is bounded, because points are sampled and calls are counted per time slice.
- */
+/** The data for {@code charts.js}. Its size is bounded, because {@link TimeSeries} is. */
 final class ChartData {
-    private static final int MAX_INTERVALS = 120;
-    private static final int MIN_INTERVALS = 20;
-    private static final int CALLS_PER_INTERVAL = 10;
-    /**
-     * The number of time slices in each interval over which latency percentiles are computed. Calls are counted per
-     * slice, which gives more detail when the reader zooms in.
-     */
-    private static final int SLICES = 10;
+    /** The number of bars into which the faults of one family that are not listed are merged at most. */
+    private static final int MAX_BARS = 300;
 
-    private static final long[] NICE_MILLIS = {10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000};
+    private final TimeSeries series;
 
-    private final List<RecordedCall> calls;
-    private final RunInfo info;
-    private final long end;
-    private final long interval;
-    private final long slice;
-
-    ChartData(List<RecordedCall> calls, RunInfo info) {
-        this.info = info;
-        this.calls = calls.stream()
-                .filter(call -> call.latency() >= 0 && call.kind() != OperationKind.BOOKKEEPING)
-                .toList();
-        this.end = this.calls.stream().mapToLong(ChartData::completed).max().orElse(0);
-        this.interval = interval(end, this.calls.size());
-        this.slice = interval / SLICES;
+    ChartData(TimeSeries series) {
+        this.series = series;
     }
 
     boolean empty() {
-        return calls.isEmpty();
+        return series.calls() == 0;
     }
 
     /** Returns the length of the interval over which percentiles are computed, in nanoseconds. */
     long interval() {
-        return interval;
+        return series.interval();
     }
 
-    Map<String, @Nullable Object> json(List<FaultWindow> faults) {
-        Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("end", end);
-        object.put("interval", interval);
-        object.put("slice", slice);
-        object.put("functions", functions());
+    /**
+     * Returns the data.
+     *
+     * @param listed the faults to draw individually
+     * @param others the faults to draw merged with their neighbors
+     */
+    Map<String, @Nullable Object> json(List<FaultWindow> listed, List<FaultWindow> others) {
+        List<String> functions = new ArrayList<>();
         Map<String, Object> latency = new LinkedHashMap<>();
-        Map<String, Object> rate = new LinkedHashMap<>();
-        List<String> functions = functions();
-        for (RecordedCall.Ending ending : RecordedCall.Ending.values()) {
-            List<RecordedCall> subset = withOutcome(calls, ending);
-            latency.put(ending.id(), LatencyPoints.of(subset, functions));
-            rate.put(ending.id(), counts(subset));
+        Map<String, @Nullable Object> rate = new LinkedHashMap<>();
+        for (Ending ending : Ending.values()) {
+            latency.put(ending.id(), flatten(series.points().getOrDefault(ending, List.of()), functions));
+            rate.put(ending.id(), series.counts().get(ending));
         }
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("end", series.end());
+        object.put("interval", series.interval());
+        object.put("slice", series.slice());
+        object.put("functions", functions);
         object.put("latency", latency);
-        object.put("quantiles", quantiles());
+        object.put(
+                "quantiles",
+                series.percentiles().stream()
+                        .map(each ->
+                                new long[] {each.interval(), each.p50() / 1000, each.p95() / 1000, each.p99() / 1000})
+                        .toList());
         object.put("rate", rate);
-        object.put("nodes", nodes());
+        object.put("nodes", series.nodes().stream().map(ChartData::node).toList());
         object.put(
                 "faults",
-                faults.stream()
+                listed.stream()
                         .filter(fault -> fault.begun() != null)
                         .map(ChartData::fault)
                         .toList());
+        object.put("otherFaults", merged(others));
         return object;
     }
 
     /** Returns a note that the points are sampled, or an empty string if all are drawn. */
     String sampled() {
-        long drawn = 0;
-        for (RecordedCall.Ending ending : RecordedCall.Ending.values()) {
-            drawn += Math.min(
-                    LatencyPoints.MAX_POINTS, withOutcome(calls, ending).size());
-        }
-        return drawn == calls.size()
+        long drawn = series.points().values().stream().mapToLong(List::size).sum();
+        return drawn == series.calls()
                 ? ""
-                : "About " + Formats.count(drawn) + " of " + Formats.count(calls.size())
+                : "About " + Formats.count(drawn) + " of " + Formats.count(series.calls())
                         + " operations are drawn: the slowest, the fastest and two others per time slice."
                         + " Percentiles and throughput include all operations.";
     }
 
-    private static List<RecordedCall> withOutcome(List<RecordedCall> calls, RecordedCall.Ending ending) {
-        return calls.stream().filter(call -> call.ending() == ending).toList();
-    }
-
-    static long completed(RecordedCall call) {
-        Operation completion = call.completion();
-        return completion == null ? -1 : completion.time();
-    }
-
-    private List<String> functions() {
-        return calls.stream().map(call -> call.invocation().f()).distinct().toList();
-    }
-
-    private int[] counts(List<RecordedCall> subset) {
-        int[] counts = new int[(int) (end / slice) + 1];
-        subset.forEach(call -> counts[(int) (completed(call) / slice)]++);
-        return counts;
-    }
-
     /**
-     * Returns, for each interval with a successful call, the interval's index and its p50, p95 and p99 latency in
-     * microseconds.
+     * Returns four numbers per point: completion time and latency in microseconds, index of the operation name in
+     * {@code functions}, and process. Adds missing names to {@code functions}.
      */
-    private List<long[]> quantiles() {
-        List<List<Long>> latencies = new ArrayList<>();
-        for (int i = 0; i <= end / interval; i++) {
-            latencies.add(new ArrayList<>());
-        }
-        for (RecordedCall call : calls) {
-            if (call.outcome() == Operation.Type.OK) {
-                latencies.get((int) (completed(call) / interval)).add(call.latency() / 1000);
+    private static long[] flatten(List<Point> points, List<String> functions) {
+        long[] flat = new long[points.size() * 4];
+        for (int i = 0; i < points.size(); i++) {
+            Point point = points.get(i);
+            if (!functions.contains(point.f())) {
+                functions.add(point.f());
             }
+            flat[4 * i] = point.time() / 1000;
+            flat[4 * i + 1] = point.latency() / 1000;
+            flat[4 * i + 2] = functions.indexOf(point.f());
+            flat[4 * i + 3] = point.process();
         }
-        List<long[]> quantiles = new ArrayList<>();
-        for (int i = 0; i < latencies.size(); i++) {
-            long[] sorted = latencies.get(i).stream()
-                    .mapToLong(Long::longValue)
-                    .sorted()
-                    .toArray();
-            if (sorted.length > 0) {
-                quantiles.add(new long[] {i, at(sorted, 0.5), at(sorted, 0.95), at(sorted, 0.99)});
-            }
-        }
-        return quantiles;
+        return flat;
     }
 
-    private static long at(long[] sorted, double quantile) {
-        return sorted[Math.min(sorted.length - 1, (int) Math.ceil(quantile * sorted.length) - 1)];
-    }
-
-    /** Counts, per node and time slice, the completed calls that the node served and those that it did not. */
-    private List<Map<String, Object>> nodes() {
-        List<Map<String, Object>> nodes = new ArrayList<>();
-        for (String node : !info.hasPinnedClients() ? List.<String>of() : info.nodes()) {
-            List<RecordedCall> nodeCalls = calls.stream()
-                    .filter(call -> info.nodeOf(call.invocation().process()).equals(node))
-                    .toList();
-            int[] all = counts(nodeCalls);
-            int[] served =
-                    counts(nodeCalls.stream().filter(RecordedCall::served).toList());
-            int[] other = new int[all.length];
-            Arrays.setAll(other, i -> all[i] - served[i]);
-            nodes.add(Map.of("name", node, "served", served, "notServed", other));
-        }
-        return nodes;
+    private static Map<String, Object> node(NodeCounts node) {
+        int[] notServed = new int[node.served().size()];
+        Arrays.setAll(
+                notServed, i -> node.unavailable().get(i) + node.indeterminate().get(i));
+        return Map.of("name", node.name(), "served", node.served(), "notServed", notServed);
     }
 
     private static Map<String, @Nullable Object> fault(FaultWindow window) {
@@ -173,14 +122,20 @@ final class ChartData {
         return object;
     }
 
-    /** Chooses an interval that holds several calls, because percentiles and rates of very few calls are noise. */
-    private static long interval(long end, int calls) {
-        int intervals = Math.max(MIN_INTERVALS, Math.min(MAX_INTERVALS, calls / CALLS_PER_INTERVAL));
-        for (long millis : NICE_MILLIS) {
-            if (end / (millis * 1_000_000) <= intervals) {
-                return millis * 1_000_000;
+    /** Returns, by family, the start, stop and number of the faults that began in each part of the run. */
+    private Map<String, Collection<long[]>> merged(List<FaultWindow> faults) {
+        Map<String, Map<Long, long[]>> bars = new LinkedHashMap<>();
+        for (FaultWindow fault : faults) {
+            Long start = fault.begun();
+            if (start != null) {
+                long stop = Objects.requireNonNullElse(fault.healed(), series.end());
+                bars.computeIfAbsent(fault.fault(), family -> new TreeMap<>())
+                        .merge(start / (series.end() / MAX_BARS + 1), new long[] {start, stop, 1}, (a, b) ->
+                                new long[] {Math.min(a[0], b[0]), Math.max(a[1], b[1]), a[2] + b[2]});
             }
         }
-        return end / intervals + 1;
+        Map<String, Collection<long[]>> merged = new LinkedHashMap<>();
+        bars.forEach((family, parts) -> merged.put(family, parts.values()));
+        return merged;
     }
 }

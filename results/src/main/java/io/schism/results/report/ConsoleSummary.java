@@ -112,7 +112,7 @@ public final class ConsoleSummary {
 
     private void events(RunRecord run) {
         load(run);
-        errors(UnexpectedErrors.in(run.history()));
+        errors(run.activity().unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
         for (CheckResult checker : Headline.checkers(run.result())) {
             if (checker.details().get(SUMMARY_KEY) instanceof String content) {
                 paragraph("metrics", content, "");
@@ -128,7 +128,7 @@ public final class ConsoleSummary {
     }
 
     private void load(RunRecord run) {
-        RunMetrics metrics = RunMetrics.of(run.history());
+        RunMetrics metrics = run.activity().metrics();
         long total = metrics.all().total();
         if (total + metrics.bookkeeping() == 0) {
             line("load", "No operation was recorded.", "");
@@ -184,7 +184,7 @@ public final class ConsoleSummary {
                 Formats.millis(unavailableMillis));
     }
 
-    private void errors(UnexpectedErrors errors) {
+    private void errors(UnexpectedErrors errors, String history) {
         if (errors.total() > 0) {
             line("errors", Formats.count(errors.total()) + " unexpected", "");
             // Not wrapped, so that a message can be searched for.
@@ -194,7 +194,7 @@ public final class ConsoleSummary {
                             .mapToLong(UnexpectedErrors.Group::count)
                             .sum();
             if (hidden > 0) {
-                line("", "and " + Formats.count(hidden) + " more in history.jsonl", "");
+                line("", "and " + Formats.count(hidden) + " more in " + history, "");
             }
         }
     }

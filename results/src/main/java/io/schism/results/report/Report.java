@@ -3,15 +3,13 @@ package io.schism.results.report;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.Operation;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.cluster.Focus;
 import io.schism.results.cluster.RunDiagram;
 import io.schism.results.metrics.AvailabilityMetrics;
-import io.schism.results.metrics.ErrorMetrics;
 import io.schism.results.metrics.NodeRecovery;
-import io.schism.results.metrics.RecordedCall;
 import io.schism.results.metrics.RunMetrics;
 import io.schism.results.page.Page;
 import java.time.ZoneOffset;
@@ -36,19 +34,19 @@ public final class Report {
     private Report() {}
 
     /**
-     * Renders the page, which stays under 2 MB for any history.
+     * Renders the page, which stays under 5 MB however long the run was.
      *
      * @param directory the run directory, as the user typed it
      */
     public static String html(RunRecord run, String directory) {
         RunInfo info = run.info();
-        RunMetrics metrics = RunMetrics.of(run.history());
+        RunMetrics metrics = run.activity().metrics();
         AvailabilityMetrics availability = AvailabilityMetrics.of(run);
-        List<RecordedCall> calls = RecordedCall.of(run.history());
-        ChartData charts = new ChartData(calls, info);
+        Focus focus = Focus.of(run);
+        ChartData charts = new ChartData(run.activity().series());
         NodeRecovery serving = new NodeRecovery(run);
         EvidenceSections evidence = EvidenceSections.of(
-                run.result(), new EvidenceSection.Context(run.history(), run.faults(), info, MAX_SURROUNDING_CALLS));
+                run.result(), new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS));
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Model model = new Model(
                 Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGap()),
@@ -61,11 +59,14 @@ public final class Report {
                 Formats.duration(charts.interval()),
                 charts.sampled(),
                 info.concurrency() > 0 && !info.nodes().isEmpty(),
-                run.faults().stream()
+                ResourceSection.of(run.resources()),
+                focus.faults().stream()
                         .map(fault -> Tables.Fault.of(fault, availability, serving))
                         .toList(),
+                focus.describeOmitted(),
+                run.isExcerpt(),
                 Tables.Metrics.of(metrics.operations()),
-                Tables.Errors.of(ErrorMetrics.of(calls, info)),
+                Tables.Errors.of(run.activity().errors()),
                 info.concurrency() > 0 ? info.nodes() : List.of(),
                 Tables.Gaps.of(availability),
                 Tables.Outage.of(availability),
@@ -84,8 +85,11 @@ public final class Report {
                 "charts",
                 charts.empty()
                         ? null
-                        : charts.json(Stream.concat(run.faults().stream(), run.stalls().stream())
-                                .toList()));
+                        : charts.json(
+                                Stream.concat(focus.faults().stream(), focus.stalls().stream())
+                                        .toList(),
+                                focus.omitted()));
+        data.put("resources", ResourceSection.json(run.resources()));
         String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
         return Page.withCharts(title, "report", model, data);
     }
@@ -99,14 +103,10 @@ public final class Report {
 
     /** Returns the time of the run's last event, in nanoseconds since its start. */
     static long end(RunRecord run) {
-        long operations = run.history().operations().stream()
-                .mapToLong(Operation::time)
-                .max()
-                .orElse(0);
         return run.faults().stream()
                 .map(FaultWindow::healed)
                 .filter(Objects::nonNull)
-                .reduce(operations, Math::max);
+                .reduce(run.activity().end(), Math::max);
     }
 
     /** Suggests a larger budget for an unknown verdict, since the checker may have run out of time. */
@@ -135,7 +135,10 @@ public final class Report {
             String percentileInterval,
             String sampled,
             boolean nodeChart,
+            ResourceSection resources,
             List<Tables.Fault> faults,
+            String omittedFaults,
+            boolean excerpt,
             List<Tables.Metrics> metrics,
             List<Tables.Errors> errors,
             List<String> nodes,

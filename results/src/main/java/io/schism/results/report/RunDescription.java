@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 
 /** Summarizes a run in sentences. */
 final class RunDescription {
+    private static final int MAX_FAULT_CAVEATS = 20;
+
     private RunDescription() {}
 
     static List<String> of(RunRecord run, RunMetrics metrics) {
@@ -27,9 +29,7 @@ final class RunDescription {
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
         outage(run, metrics).ifPresent(sentences::add);
-        UnexpectedErrors.in(run.history())
-                .groups()
-                .forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
+        run.activity().unexpected().groups().forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
         CoverageChecker.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
         sentences.addAll(caveats(run));
         return sentences;
@@ -48,6 +48,11 @@ final class RunDescription {
                 .filter(fault -> !fault.problem().isEmpty())
                 .map(fault -> "Fault " + fault.id() + " (" + fault.name() + ") had a problem: " + fault.problem() + ".")
                 .forEach(sentences::add);
+        if (sentences.size() > MAX_FAULT_CAVEATS) {
+            int omitted = sentences.size() - MAX_FAULT_CAVEATS;
+            sentences.subList(MAX_FAULT_CAVEATS, sentences.size()).clear();
+            sentences.add("faults.jsonl has " + Formats.count(omitted, "more such problem") + ".");
+        }
         if (run.info().ended() == null) {
             sentences.add("The run has not ended, or it was killed. This report covers what was recorded so far.");
         }
@@ -157,7 +162,7 @@ final class RunDescription {
         return Optional.of(asSentence(AvailabilityMetrics.of(run).summary()));
     }
 
-    private static String asSentence(String phrase) {
+    static String asSentence(String phrase) {
         String text = phrase.strip();
         if (text.isEmpty()) {
             return text;

@@ -42,7 +42,12 @@ final class FaultLog {
      * itself, which are not injected faults, and any line that a crash has truncated.
      */
     static List<FaultWindow> read(Path file) {
-        return JsonLines.read(file, Line.class).stream()
+        return readTail(file, Long.MAX_VALUE);
+    }
+
+    /** Returns the faults in the last {@code bytes} bytes of the file. The oldest may lack their first events. */
+    static List<FaultWindow> readTail(Path file, long bytes) {
+        return JsonLines.readTail(file, Line.class, bytes).stream()
                 .filter(line -> line.id != 0 && !line.fault.equals(Stalls.FAMILY))
                 .collect(Collectors.groupingBy(Line::id, TreeMap::new, Collectors.toList()))
                 .values()

@@ -1,11 +1,15 @@
 package io.schism.results.store;
 
+import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,15 +34,26 @@ public final class JsonLines implements Closeable {
 
     /** Reads all records, skipping lines truncated by a crash. Returns an empty list if the file is missing. */
     public static <T> List<T> read(Path file, Class<T> type) {
+        return readTail(file, type, Long.MAX_VALUE);
+    }
+
+    /** Reads the records in the last {@code bytes} bytes of a file, like {@link #read}. */
+    static <T> List<T> readTail(Path file, Class<T> type, long bytes) {
         if (!Files.isRegularFile(file)) {
             return List.of();
         }
-        try {
-            return Files.readAllLines(file).stream()
+        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
+            long start = Math.max(0, channel.size() - bytes);
+            BufferedReader reader = new BufferedReader(
+                    new InputStreamReader(Channels.newInputStream(channel.position(start)), StandardCharsets.UTF_8));
+            return reader.lines()
+                    .skip(start == 0 ? 0 : 1)
                     .flatMap(line -> Json.read(line, type).stream())
                     .toList();
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
+        } catch (UncheckedIOException e) {
+            throw new RunStoreException("cannot read", file, Objects.requireNonNull(e.getCause()));
         }
     }
 

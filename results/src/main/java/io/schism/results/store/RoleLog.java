@@ -1,13 +1,10 @@
 package io.schism.results.store;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
 import io.schism.checkers.replica.Observation.Status;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +55,12 @@ public final class RoleLog implements AutoCloseable {
 
     /** Returns the role changes in chronological order, skipping truncated lines; empty if the file is missing. */
     public static List<RoleChange> read(Path file) {
-        return JsonLines.read(file, Line.class).stream()
+        return readTail(file, Long.MAX_VALUE);
+    }
+
+    /** Returns the role changes in the last {@code bytes} bytes of the file. */
+    static List<RoleChange> readTail(Path file, long bytes) {
+        return JsonLines.readTail(file, Line.class, bytes).stream()
                 .filter(line -> line.snapshots == null)
                 .map(line -> new RoleChange(line.node, line.time, line.time, line.role, line.term))
                 .sorted(Comparator.comparingLong(RoleChange::time))
@@ -78,28 +80,21 @@ public final class RoleLog implements AutoCloseable {
      * Infers role changes from successive status responses. This is less precise than parsing node logs, but works for
      * any system that reports its status.
      */
-    static List<RoleChange> inferFromStatus(Path replicasFile) {
-        if (!Files.isRegularFile(replicasFile)) {
-            return List.of();
-        }
+    static List<RoleChange> inferFromStatus(Path replicasFile, long tailBytes) {
         List<RoleChange> changes = new ArrayList<>();
         Map<String, Status> last = new HashMap<>();
-        try {
-            for (Observation observation : ObservationLog.read(replicasFile)) {
-                if (observation instanceof Status now && now.coherent()) {
-                    Status before = last.put(now.node(), now);
-                    if (before == null || before.leads() != now.leads() || before.term() != now.term()) {
-                        changes.add(new RoleChange(
-                                now.node(),
-                                before == null ? 0 : before.occasion().requestTime(),
-                                now.occasion().responseTime(),
-                                now.leads() ? Role.LEADER : Role.FOLLOWER,
-                                now.term()));
-                    }
+        for (Observation observation : JsonLines.readTail(replicasFile, Observation.class, tailBytes)) {
+            if (observation instanceof Status now && now.coherent()) {
+                Status before = last.put(now.node(), now);
+                if (before == null || before.leads() != now.leads() || before.term() != now.term()) {
+                    changes.add(new RoleChange(
+                            now.node(),
+                            before == null ? 0 : before.occasion().requestTime(),
+                            now.occasion().responseTime(),
+                            now.leads() ? Role.LEADER : Role.FOLLOWER,
+                            now.term()));
                 }
             }
-        } catch (IOException | MalformedHistoryException e) {
-            return List.of(); // the replica checker reports the malformed file
         }
         changes.sort(Comparator.comparingLong(RoleChange::time));
         return changes;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
+import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.Traffic;
@@ -25,6 +26,7 @@ public final class RunDirectory {
     public static final int FORMAT_VERSION = 1;
 
     private static final int MAX_NAME_LENGTH = 80;
+    private static final int RECENT_BYTES = 512 << 10;
 
     private final Path path;
 
@@ -37,7 +39,17 @@ public final class RunDirectory {
         return path;
     }
 
-    /** Returns {@code history.jsonl}, the client and nemesis operations. */
+    /** Returns the files of the history, whether or not it is split into segments. */
+    public HistoryFiles history() {
+        return new HistoryFiles(historyFile());
+    }
+
+    /** Returns {@code resources.jsonl}, the resource usage over time. */
+    public Path resourcesFile() {
+        return path.resolve("resources.jsonl");
+    }
+
+    /** Returns {@code history.jsonl}, the client and nemesis operations. A long run has {@linkplain #history() segments} instead. */
     public Path historyFile() {
         return path.resolve("history.jsonl");
     }
@@ -74,8 +86,27 @@ public final class RunDirectory {
 
     /** Returns the role changes from the node logs or, if there are none, from the status responses. */
     public List<RoleChange> readRoles() {
-        List<RoleChange> logged = RoleLog.read(rolesFile());
-        return logged.isEmpty() ? RoleLog.inferFromStatus(replicasFile()) : logged;
+        return readRoles(Long.MAX_VALUE);
+    }
+
+    /** Returns the role changes of at least the last few minutes, at a cost that does not grow with the run. */
+    public List<RoleChange> readRecentRoles() {
+        return readRoles(RECENT_BYTES);
+    }
+
+    private List<RoleChange> readRoles(long tailBytes) {
+        List<RoleChange> logged = RoleLog.readTail(rolesFile(), tailBytes);
+        return logged.isEmpty() ? RoleLog.inferFromStatus(replicasFile(), tailBytes) : logged;
+    }
+
+    /** Returns the faults of at least the last few minutes, at a cost that does not grow with the run. */
+    public List<FaultWindow> readRecentFaults() {
+        return FaultLog.readTail(faultsFile(), RECENT_BYTES);
+    }
+
+    /** Returns the resource usage; empty if it was not recorded. */
+    public Resources readResources() {
+        return new Resources(JsonLines.read(resourcesFile(), Resources.Sample.class));
     }
 
     /** Returns the number of installed snapshots, or null if the node logs do not report it. */

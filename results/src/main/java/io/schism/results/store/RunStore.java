@@ -186,7 +186,7 @@ public final class RunStore {
     }
 
     private static boolean isRun(RunDirectory run) {
-        return Files.isRegularFile(run.infoFile()) || Files.isRegularFile(run.historyFile());
+        return Files.isRegularFile(run.infoFile()) || run.history().exists();
     }
 
     private static List<Path> directories(Path parent) {

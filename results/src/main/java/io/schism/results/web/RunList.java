@@ -123,7 +123,8 @@ final class RunList {
         Verdict verdict = run.verdict();
         RunInfo info = run.info();
         String glyph = verdict == null ? "…" : Headline.glyph(verdict);
-        boolean running = verdict == null && recentlyModified(run.directory().historyFile());
+        boolean running =
+                verdict == null && recentlyModified(run.directory().history().newestFile());
         return new Line(
                 run.id(),
                 CLOCK.format(run.started()),

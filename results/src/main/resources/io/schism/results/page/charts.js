@@ -9,7 +9,7 @@
 
   /** Draws a chart's frame: the time axis, one row per fault family above the plot, and the fault shading. */
   function frame(element, x, width, plotHeight) {
-    const families = [...new Set(data.faults.map(fault => fault.family))];
+    const families = [...new Set([...data.faults.map(fault => fault.family), ...Object.keys(data.otherFaults)])];
     const top = families.length * ROW + 8, height = top + plotHeight + 26;
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", height).attr("role", "img");
     const [LEFT, right] = x.range(), [first, last] = x.domain(), clip = "plot-" + element.dataset.chart;
@@ -17,6 +17,12 @@
     const plot = svg.append("g").attr("clip-path", "url(#" + clip + ")");
     families.forEach((family, i) => svg.append("text").attr("class", "fault-name").attr("x", LEFT - 8)
       .attr("y", 4 + (i + 1) * ROW - 4).attr("text-anchor", "end").text(family));
+    Object.entries(data.otherFaults).forEach(([family, bars]) => bars.filter(([start, stop]) => start < last && stop > first).forEach(([start, stop, count]) => {
+      const description = count + " × " + family + "\n" + page.formatTime(start) + " to " + page.formatTime(stop) + "\nsee faults.jsonl";
+      plot.append("rect").attr("class", "fault-bar merged").attr("x", x(start)).attr("y", 4 + families.indexOf(family) * ROW + 2)
+        .attr("width", Math.max(1, x(stop) - x(start))).attr("height", ROW - 4)
+        .on("pointermove", event => page.show(description, event.clientX, event.clientY)).on("pointerleave", page.hide);
+    }));
     data.faults.filter(fault => fault.start < last && (fault.stop < 0 || fault.stop > first)).forEach(fault => {
       const from = x(fault.start), to = fault.stop < 0 ? right : x(fault.stop);
       const description = fault.name + "\n" + page.formatTime(fault.start) + " to " + (fault.stop < 0 ? "the end, never healed" : page.formatTime(fault.stop))
@@ -27,7 +33,7 @@
         .on("pointermove", event => page.show(description, event.clientX, event.clientY)).on("pointerleave", page.hide);
     });
     svg.append("g").attr("class", "axis").attr("transform", "translate(0," + (top + plotHeight) + ")")
-      .call(d3.axisBottom(x).ticks(width / 110).tickFormat(nanos => +(nanos / 1e9).toFixed(6) + " s"));
+      .call(page.timeAxis(x, width));
     return { svg, plot, x, left: LEFT, top, bottom: top + plotHeight };
   }
 

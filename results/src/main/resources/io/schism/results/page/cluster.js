@@ -225,7 +225,7 @@
       .attr("aria-label", "Cluster timeline: node roles, faults and client operations");
     svg.append("clipPath").attr("id", clip).append("rect").attr("x", left).attr("width", right - left).attr("height", height);
     svg.append("g").attr("class", "axis").attr("transform", "translate(0," + height + ")")
-      .call(d3.axisBottom(x).ticks(width / 110).tickSize(-height).tickFormat(nanos => +(nanos / 1e9).toFixed(6) + " s"));
+      .call(page.timeAxis(x, width).tickSize(-height));
     const plot = svg.append("g").attr("clip-path", "url(#" + clip + ")");
     drawPartitions(plot, nodes, x, domain);
     drawCalls(plot, nodes, x, domain);

@@ -31,6 +31,14 @@ const page = (() => {
     return (nanos / 1e9).toFixed(3) + " s";
   }
 
+  /** Returns a bottom axis for a time scale, labeled in seconds or, for a long range, in minutes or hours. */
+  function timeAxis(x, width) {
+    const [from, to] = x.domain();
+    const [size, unit] = to - from > 3 * 3600e9 ? [3600e9, "h"] : to - from > 600e9 ? [60e9, "min"] : [1e9, "s"];
+    return d3.axisBottom(x).tickValues(d3.ticks(from / size, to / size, width / 110).map(tick => tick * size))
+      .tickFormat(nanos => +(nanos / size).toFixed(6) + " " + unit);
+  }
+
   /** Draws now and again whenever the width changes. */
   function responsive(element, draw) {
     let width = 0;
@@ -199,5 +207,5 @@ const page = (() => {
   addEventListener("beforeprint", () => document.querySelectorAll("details").forEach(details => { details.open = true; }));
   document.addEventListener("keydown", event => event.key === "Escape" && hide());
   document.addEventListener("scroll", hide, { passive: true, capture: true });
-  return { data, show, hide, duration, formatTime, responsive, axis };
+  return { data, show, hide, duration, formatTime, timeAxis, responsive, axis };
 })();

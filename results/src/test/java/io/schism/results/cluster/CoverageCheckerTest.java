@@ -6,6 +6,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.Coverage;
@@ -125,14 +126,14 @@ class CoverageCheckerTest {
         call(2, 6, 7, "read", Type.FAIL);
         call(2, 6, 6.1, "get", Type.OK, Map.of("serializable", true));
         call(1, 6, 6.1, "read", Type.OK); // this node has a majority
-        assertThat(NearMisses.since(0, INFO, faults, history())).isFalse();
+        assertThat(nearMissSince(0)).isFalse();
 
         call(2, 6, 6.1, "read", Type.OK);
-        assertThat(NearMisses.since(0, INFO, faults, history())).isTrue();
-        assertThat(NearMisses.since(nanos(10), INFO, faults, history())).isFalse();
+        assertThat(nearMissSince(0)).isTrue();
+        assertThat(nearMissSince(nanos(10))).isFalse();
 
         faults.set(0, fault("partition", 5, 9, List.of(), TO_N3.subList(0, 1)));
-        assertThat(NearMisses.since(0, INFO, faults, history())).isFalse();
+        assertThat(nearMissSince(0)).isFalse();
     }
 
     @Test
@@ -385,5 +386,13 @@ class CoverageCheckerTest {
 
     private static long nanos(double seconds) {
         return Math.round(seconds * 1e9);
+    }
+
+    private boolean nearMissSince(long time) {
+        History history = history();
+        CoverageCheck check = new CoverageChecker(INFO, faults, roles, snapshots)
+                .start(Budget.ofDefaults(), HistoryArchive.of(history));
+        history.operations().forEach(check::accept);
+        return check.nearMissSince(time);
     }
 }

@@ -84,7 +84,8 @@ class NodeRecoveryTest {
         call(0, 20, Type.FAIL, "the counter was 7");
         call(1, 30, Type.FAIL, "not-sent: connection refused");
 
-        List<ErrorMetrics> errors = ErrorMetrics.of(RecordedCall.of(History.of(operations)), SampleRuns.info());
+        List<ErrorMetrics> errors =
+                Activity.of(History.of(operations), SampleRuns.info()).errors();
 
         assertThat(errors).extracting(ErrorMetrics::kind).containsExactly("the counter was …", "not-sent");
         assertThat(errors.get(0).byNode()).containsExactly(2L, 0L, 0L, 0L, 0L);

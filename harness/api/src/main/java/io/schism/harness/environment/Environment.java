@@ -106,6 +106,19 @@ public interface Environment extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Measures the resources that a node uses now. Never throws, and never blocks because of a fault. */
+    default NodeUsage usage(Node node) {
+        return NodeUsage.UNKNOWN;
+    }
+
+    /**
+     * Makes {@link #close} keep the nodes' data, and returns the directory that holds it. Returns empty if this
+     * environment cannot keep data.
+     */
+    default Optional<Path> keepData() {
+        return Optional.empty();
+    }
+
     /** Returns the last lines of a node's log, for error messages. */
     String logTail(Node node, int lines);
 

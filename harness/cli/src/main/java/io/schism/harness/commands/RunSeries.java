@@ -60,6 +60,9 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
     public int execute(RunOptions options, List<String> commandLine, boolean seeded, Consumer<RunConfiguration> check) {
         try {
             long seed = seeded ? options.build().seed() : new SecureRandom().nextInt(SEED_BOUND);
+            if (maxRuns > 1) {
+                options.soak().failFastByDefault();
+            }
             AtomicBoolean stopped = new AtomicBoolean();
             RunOutcome worst = null;
             int completedRuns = 0;
@@ -136,7 +139,7 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
                 verdict(outcome) == Verdict.VALID ? "" : "  " + outcome.result().reason();
         return "run " + number + " of " + maxRuns + "  " + verdict(outcome).id() + "  seed "
                 + outcome.record().info().seed() + "  "
-                + Formats.count(outcome.record().history().invocations(), "operation") + "  " + outcome.directory()
+                + Formats.count(outcome.record().activity().invocations(), "operation") + "  " + outcome.directory()
                 + reason;
     }
 
@@ -175,7 +178,7 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
                 .ifPresent(label -> object.put(label.confirmed() ? "knownBug" : "resembles", label.id()));
         object.put("directory", outcome.directory().toString());
         object.put("seed", outcome.record().info().seed());
-        object.put("operations", outcome.record().history().invocations());
+        object.put("operations", outcome.record().activity().invocations());
         object.put(
                 "checkers",
                 outcome.result().parts().stream().map(RunSeries::part).toList());

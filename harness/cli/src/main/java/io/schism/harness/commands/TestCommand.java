@@ -63,7 +63,7 @@ final class TestCommand extends Subcommand {
             }
         }
         String environmentOption = "--env " + configuration.environment();
-        if (configuration.placement() != Placement.PROCESSES) {
+        if (configuration.keepData() && configuration.placement() != Placement.PROCESSES) {
             reject(
                     "--keep-data",
                     environmentOption,

@@ -30,6 +30,7 @@ final class TestHelp {
                     "Faults",
                     List.of("--faults", "--intensity", "--plan"),
                     List.of("--targets", "--fault-interval", "--keep-quorum", "--optional-faults")),
+            new Section("Long runs", List.of(), List.of("--fail-fast", "--disk-budget", "--track-heap")),
             new Section("Output", List.of("--runs", "--json", "--help-all"), List.of("--keep-data")));
 
     private TestHelp() {}
@@ -57,7 +58,9 @@ final class TestHelp {
             List<OptionSpec> options =
                     names.stream().map(help.commandSpec()::findOption).toList();
             remaining.removeAll(options);
-            text.append(section(help, section.heading, options, all));
+            if (!options.isEmpty()) {
+                text.append(section(help, section.heading, options, all));
+            }
         }
         return all ? text + section(help, "Other", remaining, true) : text.toString();
     }
@@ -69,8 +72,9 @@ final class TestHelp {
                 new Column(help.commandSpec().usageMessage().width() - NAME_WIDTH, 0, Column.Overflow.WRAP));
         table.indentWrappedLines = 0;
         for (OptionSpec option : options) {
-            String name =
-                    String.join(", ", option.names()) + (option.arity().max() > 0 ? "=" + option.paramLabel() : "");
+            String names = String.join(", ", option.names());
+            String name = (option.negatable() ? names.replace("--", "--[no-]") : names)
+                    + (option.arity().max() > 0 ? "=" + option.paramLabel() : "");
             String[] paragraphs = option.description();
             table.addRowValues(name, String.join(" ", all ? paragraphs : Arrays.copyOf(paragraphs, 1)));
         }

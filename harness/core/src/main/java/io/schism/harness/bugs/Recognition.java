@@ -4,8 +4,11 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
@@ -15,6 +18,8 @@ import io.schism.results.RunRecord;
 import io.schism.results.campaign.CampaignRun.Explanation;
 import io.schism.results.cluster.Cause;
 import io.schism.results.metrics.RecordedCall;
+import io.schism.results.store.Excerpt;
+import io.schism.results.store.HistoryFiles;
 import io.schism.results.store.RunDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -36,12 +42,14 @@ public final class Recognition {
     private static final int MAX_VIOLATIONS = 2_000;
 
     private final RunRecord run;
+    private final HistoryArchive archive;
     private final List<Checker> checkers;
     private final Budget budget;
     private final BudgetMeter meter;
 
-    private Recognition(RunRecord run, List<Checker> checkers, Budget budget) {
+    private Recognition(RunRecord run, HistoryArchive archive, List<Checker> checkers, Budget budget) {
         this.run = run;
+        this.archive = archive;
         this.checkers = checkers;
         this.budget = budget;
         this.meter = BudgetMeter.start(budget);
@@ -54,7 +62,17 @@ public final class Recognition {
      * @param budget limits the search; if it runs out, the label is not confirmed
      */
     public static Optional<BugLabel> label(RunRecord run, List<Checker> checkers, Budget budget) {
-        Recognition recognition = new Recognition(run, checkers, budget);
+        return label(run, HistoryArchive.of(run.history()), checkers, budget);
+    }
+
+    /**
+     * Returns the label like {@link #label(RunRecord, List, Budget)}, for a run whose record may be an excerpt.
+     *
+     * @param archive the whole history
+     */
+    public static Optional<BugLabel> label(
+            RunRecord run, HistoryArchive archive, List<Checker> checkers, Budget budget) {
+        Recognition recognition = new Recognition(run, archive, checkers, budget);
         Optional<BugLabel> resembled = Optional.empty();
         for (KnownBugs.Recognizable bug : KnownBugs.recognizable()) {
             Optional<BugLabel> label =
@@ -90,9 +108,13 @@ public final class Recognition {
             return Optional.empty();
         }
         try {
-            History history = HistoryReader.read(
-                            run.historyFile(), HistoryOptions.ofDefaults().withTolerateTornEnd(true))
-                    .history();
+            HistoryFiles files = run.history();
+            History history = files.segmented()
+                    ? Excerpt.of(files, Long.MAX_VALUE, List.of(), result.get())
+                    : HistoryReader.read(
+                                    run.historyFile(),
+                                    HistoryOptions.ofDefaults().withTolerateTornEnd(true))
+                            .history();
             RunRecord record =
                     new RunRecord(info.get(), history, run.readFaults(), result.get(), List.of(), run.readRoles());
             return violations(record, result.get())
@@ -166,7 +188,8 @@ public final class Recognition {
         if (showsAll(part)) {
             return Optional.empty();
         }
-        return recheck(part, run.history(), budget.withEvidence(MAX_VIOLATIONS))
+        Budget limits = budget.withEvidence(MAX_VIOLATIONS);
+        return (run.isExcerpt() ? recheckArchive(part, limits) : recheck(part, run.history(), limits))
                 .filter(Recognition::showsAll)
                 .map(all -> missingInEach(symptom, all))
                 .orElse(Optional.of(
@@ -190,6 +213,9 @@ public final class Recognition {
         Optional<String> missing = symptom == Symptom.LOCAL_READ ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {
             return missing;
+        }
+        if (run.isExcerpt()) {
+            return Optional.of("the history is too long to be checked again without the affected reads");
         }
         Predicate<RecordedCall> affected = symptom.affectedReads(run);
         List<Operation> others = new ArrayList<>();
@@ -216,10 +242,29 @@ public final class Recognition {
     }
 
     private Optional<CheckResult> recheck(CheckResult part, History history, Budget limits) {
+        return checkerOf(part).map(checker -> checker.check(history, limits));
+    }
+
+    /** Checks the whole history again without loading it. Returns empty if the checker or the archive cannot do that. */
+    private Optional<CheckResult> recheckArchive(CheckResult part, Budget limits) {
+        if (!(checkerOf(part).orElse(null) instanceof IncrementalChecker checker)) {
+            return Optional.empty();
+        }
+        IncrementalCheck check = checker.start(limits, archive);
+        AtomicLong next = new AtomicLong();
+        archive.read(0, run.activity().size(), operation -> {
+            meter.checkTime();
+            if (next.compareAndSet(operation.index(), operation.index() + 1)) {
+                check.accept(operation);
+            }
+        });
+        return next.get() == run.activity().size() ? Optional.of(check.finish()) : Optional.empty();
+    }
+
+    private Optional<Checker> checkerOf(CheckResult part) {
         return checkers.stream()
                 .filter(checker -> checker.name().equals(part.checker()))
-                .findFirst()
-                .map(checker -> checker.check(history, limits));
+                .findFirst();
     }
 
     private static Stream<Violation> violations(RunRecord run, CheckResult result) {

@@ -23,8 +23,7 @@ record Violation(RunRecord run, Evidence evidence) {
                 .mapToLong(Operation::time)
                 .max()
                 .orElse(0);
-        return Cause.ofAll(new RunRecord(run.info(), run.history(), run.faults(), alone, List.of(), run.roles()), end)
-                .get(0);
+        return Cause.ofAll(run.with(alone, List.of()), end).get(0);
     }
 
     /** Returns when the offending response arrived, in nanoseconds since the start of the run. */

@@ -5,6 +5,7 @@ import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -87,10 +88,17 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
                         first.nanoTime()));
     }
 
-    /** Returns a message with a hint if the run was stopped because the heap was nearly full. */
-    Optional<String> memoryShortage() {
+    /**
+     * Returns a message with a hint if the run was stopped because the heap was nearly full.
+     *
+     * @param buffering the checkers for which the whole history is kept in memory
+     */
+    Optional<String> memoryShortage(List<String> buffering) {
+        String cause = buffering.isEmpty()
+                ? ""
+                : " (the whole history is kept in memory for " + String.join(" and ", buffering) + ")";
         return heapNearlyFull
-                ? Optional.of("the run was stopped early because " + Heap.describe("is nearly full")
+                ? Optional.of("the run was stopped early because " + Heap.describe("is nearly full" + cause)
                         + ", or use shorter runs with --repeat")
                 : Optional.empty();
     }

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param operationsPerKey the operations per key; 0 derives the number from the rate
  * @param program the binary under test; empty uses the system's default
  * @param image the container image of the nodes; empty uses the system's default
+ * @param soak the options for long runs
  * @param commandLine the command that reproduces the run
  */
 public record RunConfiguration(
@@ -71,6 +72,7 @@ public record RunConfiguration(
         Duration checkBudget,
         Path runs,
         boolean keepData,
+        SoakOptions soak,
         List<String> commandLine) {
     private static final int MAX_NODES = 31;
     /** Matches a host name that ssh cannot mistake for an option. */
@@ -215,6 +217,10 @@ public record RunConfiguration(
         map.put("check-budget", Durations.format(checkBudget));
         map.put("runs", runs.toString());
         map.put("keep-data", keepData);
+        map.put("fail-fast", soak.failFast());
+        map.put("disk-budget", Sizes.format(soak.diskBudget()));
+        map.put("preload", soak.preload() == 0 ? null : Sizes.format(soak.preload()));
+        map.put("track-heap", soak.trackHeap());
         return map;
     }
 

@@ -1,14 +1,21 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedCheck;
+import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Stalls;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.run.engine.Clock;
 import io.schism.harness.run.engine.Recorder;
+import io.schism.harness.run.engine.Segments;
 import io.schism.harness.run.replica.ReplicaWatch;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.system.Database;
@@ -22,9 +29,11 @@ import io.schism.nemesis.target.Node;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.cluster.CoverageChecker;
-import io.schism.results.cluster.NearMisses;
+import io.schism.results.cluster.ClusterEvents;
+import io.schism.results.cluster.CoverageCheck;
+import io.schism.results.metrics.Activity;
 import io.schism.results.report.Report;
+import io.schism.results.store.Excerpt;
 import io.schism.results.store.JsonLines;
 import io.schism.results.store.RunDirectory;
 import io.schism.workloads.client.Replica;
@@ -40,6 +49,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,18 +68,63 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     private @Nullable RoleWatch roles;
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
 
-    private RunLog(RunDirectory directory, RunInfo info, Recorder recorder, JsonLines faults, Clock clock) {
-        this.directory = directory;
-        this.info = info;
-        this.recorder = recorder;
-        this.faults = faults;
-        this.clock = clock;
-        this.detector = new StallDetector(clock, this::recordStall);
+    private final Activity.Builder activity;
+    private final CoverageCheck coverage;
+    private final CombinedCheck check;
+    private final OnlineChecking online;
+    private final Budget budget;
+    /** The number of operations that had been checked when each checker first reported a violation. */
+    private final Map<String, Long> violations = new ConcurrentHashMap<>();
+    /** The size of the history when a power failure was last verified. */
+    private volatile long lastPowerFailure;
+
+    /**
+     * How a run is checked.
+     *
+     * @param budget the limits of each checker; one that checks during the run gets {@code timeLimit} in addition
+     * @param diskBudget the bytes that the history may take on disk
+     */
+    record Checking(
+            List<Checker> checkers, Budget budget, Duration timeLimit, long diskBudget, List<RunListener> listeners) {
+        /** Records a history without checking it. */
+        static final Checking NONE =
+                new Checking(List.of(), Budget.ofDefaults(), Duration.ZERO, Long.MAX_VALUE, List.of());
     }
 
-    /** Opens the files, starts the clock of the run, and starts to record stalls of the harness. */
-    static RunLog open(RunDirectory directory, RunInfo info) {
-        RunLog log = open(directory, info, Clock.startingNow());
+    private RunLog(RunDirectory directory, RunInfo info, Checking checking, Clock clock) throws IOException {
+        this.directory = directory;
+        this.info = info;
+        this.clock = clock;
+        this.budget = checking.budget();
+        this.detector = new StallDetector(clock, this::recordStall);
+        this.activity = Activity.builder(info);
+        this.coverage = new CoverageCheck(
+                info,
+                () -> new ClusterEvents(directory.readRecentFaults(), directory.readRecentRoles(), null),
+                () -> new ClusterEvents(directory.readFaults(), directory.readRoles(), directory.readSnapshots()));
+        this.faults = new JsonLines(directory.faultsFile());
+        this.recorder = Recorder.open(
+                directory.historyFile(),
+                clock,
+                info::nodeOf,
+                new Segments(directory.history(), checking.diskBudget(), this::needs),
+                this::submit);
+        this.check = new CombinedChecker("run", checking.checkers(), List.of())
+                .start(budget.withTime(budget.time().plus(checking.timeLimit())), recorder);
+        this.online = new OnlineChecking(check, budget.time(), activity.andThen(coverage::accept), this::note);
+        List<RunListener> listeners = new ArrayList<>(checking.listeners());
+        listeners.add(new RunListener() {
+            @Override
+            public void onVerdict(InterimVerdict verdict) {
+                verdict.violated().forEach(checker -> violations.putIfAbsent(checker, online.checked()));
+            }
+        });
+        online.start(listeners);
+    }
+
+    /** Opens the files, starts the clock of the run, and starts to check and to record stalls of the harness. */
+    static RunLog open(RunDirectory directory, RunInfo info, Checking checking) {
+        RunLog log = open(directory, info, checking, Clock.startingNow());
         log.detector.start();
         return log;
     }
@@ -78,20 +133,62 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
      * Opens the files without starting the stall detector's thread. The detector then reads the clock only on closing,
      * and records the whole time since opening as one harness stall if that time exceeds the stall threshold.
      */
-    static RunLog open(RunDirectory directory, RunInfo info, Clock clock) {
+    static RunLog open(RunDirectory directory, RunInfo info, Checking checking, Clock clock) {
         try {
-            return new RunLog(
-                    directory,
-                    info,
-                    Recorder.open(directory.historyFile(), clock, info::nodeOf),
-                    new JsonLines(directory.faultsFile()),
-                    clock);
+            return new RunLog(directory, info, checking, clock);
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot write " + directory.historyFile() + " (" + e.getMessage()
                             + "); specify a writable directory with --runs",
                     e);
         }
+    }
+
+    private void submit(Operation operation) {
+        online.submit(operation);
+    }
+
+    /** Returns whether a segment must stay on disk: it is not checked yet, or a report may show part of it. */
+    private boolean needs(long from, long to) {
+        long margin = 2L * Excerpt.LEAD;
+        return to > online.checked() - margin
+                || violations.values().stream().anyMatch(index -> from <= index + margin && to > index - margin);
+    }
+
+    /** Returns the number of client invocations. Complete once this log is closed. */
+    long invocations() {
+        return activity.invocations();
+    }
+
+    /** Returns whether the load must wait for the checkers. */
+    boolean checkingIsBehind() {
+        return online.behind();
+    }
+
+    /** Returns the names of the checkers for which the whole history is kept in memory. */
+    List<String> buffering() {
+        return check.buffering();
+    }
+
+    /** Waits until the checkers and listeners have seen all operations so far. */
+    void catchUp() {
+        online.catchUp();
+    }
+
+    /** Returns the nemesis operations so far, which is enough to find all {@link FaultPeriod}s. */
+    History nemesisHistory() {
+        online.catchUp();
+        return activity.nemesisHistory();
+    }
+
+    /** Starts sampling the resource usage. */
+    ResourceWatch watchResources(Environment environment, boolean trackHeap) {
+        return ResourceWatch.start(
+                environment,
+                clock::nanos,
+                trackHeap,
+                directory.resourcesFile(),
+                sample -> online.publish(listener -> listener.onResources(sample)));
     }
 
     Recorder recorder() {
@@ -109,7 +206,12 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
      */
     @Nullable ReplicaWatch watch(Database system, Environment environment) {
         return system.capabilities().contains(Replica.class)
-                ? ReplicaWatch.start(system, environment, clock::nanos, directory.replicasFile())
+                ? ReplicaWatch.start(
+                        system,
+                        environment,
+                        clock::nanos,
+                        directory.replicasFile(),
+                        status -> online.publish(listener -> listener.onNodeStatus(status)))
                 : null;
     }
 
@@ -141,7 +243,10 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     /** Records an event of a fault in {@code faults.jsonl} and, if it matters to checkers, in the history. */
     void fault(FaultEvent event) {
         faults.append(event);
-        unsaved.record(event);
+        online.publish(listener -> listener.onFault(event));
+        if (unsaved.record(event)) {
+            lastPowerFailure = recorder.size();
+        }
         if (event.what() instanceof Begun begun) {
             Map<String, Object> extraFields = new LinkedHashMap<>();
             extraFields.put("since", Math.max(0, event.time() - begun.latency().toNanos()));
@@ -216,13 +321,42 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
 
     /** Returns a violation if a power failure of all the given nodes definitely lost acknowledged writes. */
     Optional<CheckResult> unsavedWrites(List<Node> nodes) {
-        return unsaved.findViolation(recorder.history(), nodes);
+        return unsaved.findViolation(
+                recorder.inMemory() ? recorder.history() : Excerpt.before(recorder, lastPowerFailure), nodes);
     }
 
-    /** Closes the history and returns it. */
-    History history() {
-        detector.close();
-        recorder.close();
+    @Override
+    public Set<Coverage> missing() {
+        return coverage.uncovered();
+    }
+
+    @Override
+    public boolean nearMissSince(Duration time) {
+        return coverage.nearMissSince(time.toNanos());
+    }
+
+    /**
+     * Closes this log and finishes checking.
+     *
+     * @param replicas the checker of the node statuses, which reads only the faults from the history
+     * @param lateCheckers further checkers, which read the whole history again
+     * @param findings what the history does not show
+     */
+    CheckResult check(Optional<Checker> replicas, List<Checker> lateCheckers, List<CheckResult> findings) {
+        close();
+        List<CheckResult> allFindings = new ArrayList<>(findings);
+        if (!online.drain()) {
+            allFindings.add(0, CheckResult.unknown("harness", "checking ended before the history did"));
+        }
+        List<CheckResult> results = new ArrayList<>();
+        replicas.ifPresent(
+                checker -> results.add(CombinedChecker.checkSafely(checker, activity.nemesisHistory(), budget)));
+        lateCheckers.forEach(checker -> results.add(check.checkFromStart(checker, budget)));
+        results.add(coverage.finish());
+        return check.finish(results, allFindings, budget);
+    }
+
+    private void addFinalNotes() {
         if (stalls.getCount() > 0) {
             note("the harness stalled for " + Formats.duration(stalls.getSum()) + " ("
                     + Formats.count(stalls.getCount(), "stall")
@@ -230,37 +364,23 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
                     + " checkers treat a stall as a fault on all nodes");
         }
         recorder.problem().ifPresent(this::note);
-        return recorder.history();
-    }
-
-    /**
-     * Returns a checker that counts the fault coverage of the run: which bug-prone conditions, such as snapshot
-     * installations, occurred. Snapshot installations are counted only after this log is closed.
-     */
-    CoverageChecker coverage() {
-        return new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
-    }
-
-    @Override
-    public Set<Coverage> missing() {
-        return coverage().uncovered(recorder.history());
-    }
-
-    @Override
-    public boolean nearMissSince(Duration time) {
-        return NearMisses.since(time.toNanos(), info, directory.readFaults(), recorder.history());
+        online.describeSlowdown().ifPresent(this::note);
+        directory.history().describeMissing().ifPresent(missing -> note(missing + "; the run cannot be checked again"));
+        directory.readResources().describeGrowth().forEach(this::note);
+        NodeLogScan.notes(directory.path()).forEach(this::note);
     }
 
     /**
      * Writes the verdict, then labels it with the known bug that the run matches, if any, and writes the report. The
-     * verdict remains even if labeling or reporting fails.
+     * verdict remains even if labeling or reporting fails. Call this after {@link #check}.
      */
-    RunOutcome conclude(CheckResult result, History history, Function<RunRecord, Optional<BugLabel>> recognition) {
+    RunOutcome conclude(CheckResult result, Function<RunRecord, Optional<BugLabel>> recognition) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
-        NodeLogScan.notes(directory.path()).forEach(this::note);
+        addFinalNotes();
         directory.writeVerdict(result, List.copyOf(notes));
-        RunRecord record = record(finalInfo, result, history);
+        int written = notes.size();
+        RunRecord record = record(finalInfo, result);
         BugLabel label = null;
         try {
             label = recognition.apply(record).orElse(null);
@@ -271,9 +391,9 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         if (label != null) {
             note(label.describe());
         }
-        if (!record.notes().equals(List.copyOf(notes))) {
+        if (notes.size() > written) {
             directory.writeVerdict(result, List.copyOf(notes), label);
-            record = record(finalInfo, result, history);
+            record = record.with(result, List.copyOf(notes));
         }
         try {
             directory.writeReport(Report.html(record, directory.path().toString()));
@@ -282,12 +402,21 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
             // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
             note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
             directory.writeVerdict(result, List.copyOf(notes), label);
-            record = record(finalInfo, result, history);
+            record = record.with(result, List.copyOf(notes));
         }
         return new RunOutcome(directory.path(), result, record);
     }
 
-    private RunRecord record(RunInfo finalInfo, CheckResult result, History history) {
+    private RunRecord record(RunInfo finalInfo, CheckResult result) {
+        Activity aggregates;
+        History history;
+        if (recorder.inMemory()) {
+            history = recorder.history();
+            aggregates = Activity.of(history, info); // knows the length of the run, and so picks finer time slices
+        } else {
+            aggregates = activity.build();
+            history = excerpt(aggregates, result);
+        }
         return new RunRecord(
                 finalInfo,
                 history,
@@ -295,9 +424,22 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
                 result,
                 List.copyOf(notes),
                 directory.readRoles(),
-                directory.readTraffic(result));
+                directory.readTraffic(result),
+                aggregates,
+                directory.readResources());
     }
 
+    private History excerpt(Activity aggregates, CheckResult result) {
+        try {
+            return Excerpt.of(recorder, aggregates.size(), aggregates.nemesis(), result);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            note("the report shows no single operations, because the history could not be read again: "
+                    + Heap.exhaustion(e).orElseGet(e::toString));
+            return History.of(aggregates.nemesis());
+        }
+    }
+
+    /** Ends the history and closes the files. Idempotent. */
     @Override
     public void close() {
         detector.close();
@@ -306,5 +448,6 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         if (roles != null) {
             roles.close();
         }
+        online.drain();
     }
 }

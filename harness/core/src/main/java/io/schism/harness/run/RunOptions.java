@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -207,8 +208,14 @@ public final class RunOptions {
     @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
 
-    @Option(names = "--keep-data", description = "Keep the nodes' data in the run directory.")
-    private boolean keepData;
+    @Option(
+            names = "--keep-data",
+            negatable = true,
+            description = "Keep the nodes' data in the run directory (default: only if --fail-fast stops the run).")
+    private @Nullable Boolean keepData;
+
+    @Mixin
+    private SoakOptions.Builder soak = new SoakOptions.Builder();
 
     private @Nullable Plugins plugins;
     private @Nullable DatabaseProvider customSystem;
@@ -255,7 +262,8 @@ public final class RunOptions {
                 readyTimeout,
                 checkBudget,
                 runs,
-                keepData,
+                Boolean.TRUE.equals(keepData),
+                soak.build(!Boolean.FALSE.equals(keepData)),
                 commandLine);
     }
 
@@ -443,6 +451,11 @@ public final class RunOptions {
     public RunOptions concurrency(String processes) {
         this.concurrency = processes;
         return this;
+    }
+
+    /** Returns the options for long runs, such as {@code --fail-fast}. */
+    public SoakOptions.Builder soak() {
+        return soak;
     }
 
     /** Sets the command that reproduces the run. */

@@ -20,6 +20,7 @@ public final class RunProgress {
     private volatile PhaseStart phaseStart = new PhaseStart(Phase.STARTING, System.nanoTime());
     private volatile @Nullable Engine engine;
     private volatile @Nullable Duration stoppedAfter;
+    private volatile @Nullable InterimVerdict verdict;
 
     /** The phases of a run, in order. */
     public enum Phase {
@@ -28,7 +29,8 @@ public final class RunProgress {
         HEALING("healing"),
         FINAL_READS("final reads"),
         STOPPING("stopping the nodes"),
-        CHECKING("checking");
+        CHECKING("checking"),
+        REPORTING("writing the report");
 
         private final String label;
 
@@ -76,6 +78,15 @@ public final class RunProgress {
             }
             listener.accept(event);
         };
+    }
+
+    void verdictSoFar(InterimVerdict current) {
+        verdict = current;
+    }
+
+    /** Returns what the checkers have found so far, or empty before they start. */
+    public Optional<InterimVerdict> verdictSoFar() {
+        return Optional.ofNullable(verdict);
     }
 
     /** Returns the current phase. */

@@ -1,11 +1,8 @@
 package io.schism.harness.run;
 
-import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.run.RunProgress.Phase;
@@ -21,12 +18,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the problems of a run that the history does not show, such as a failed recovery, and combines them with the
- * checkers' results. Not thread-safe.
+ * Collects the problems of a run that the history does not show, such as a failed recovery. Not thread-safe.
  */
 final class RunVerdict {
     private final List<CheckResult> findings = new ArrayList<>();
-    private final List<Checker> checkers = new ArrayList<>();
 
     /** Records a problem that prevents a valid verdict. */
     void addUnknown(String what, String reason) {
@@ -124,15 +119,8 @@ final class RunVerdict {
         findings.add(CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details));
     }
 
-    /** Adds a checker that runs in addition to the workload's checkers. */
-    void add(Checker checker) {
-        checkers.add(checker);
-    }
-
-    /** Checks the history and combines the results with the recorded findings. */
-    CheckResult check(List<Checker> workloadCheckers, History history, Budget budget) {
-        List<Checker> all = new ArrayList<>(workloadCheckers);
-        all.addAll(checkers);
-        return new CombinedChecker("run", all, findings).check(history, budget);
+    /** Returns the recorded findings. */
+    List<CheckResult> findings() {
+        return List.copyOf(findings);
     }
 }

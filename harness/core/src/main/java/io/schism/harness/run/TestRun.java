@@ -5,7 +5,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.History;
 import io.schism.harness.bugs.Recognition;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
@@ -28,7 +27,6 @@ import io.schism.nemesis.target.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
-import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Context;
@@ -37,6 +35,7 @@ import io.schism.workloads.generate.Generators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +59,10 @@ public final class TestRun {
     private final Database system;
     private final FaultPlanning planning;
     private final RunProgress progress = new RunProgress();
+    private final FailFast failFast;
+    private final FinalPhaseFeed finalPhase;
+    private final List<RunListener> listeners = new CopyOnWriteArrayList<>();
+    private @Nullable Checker replicaChecker;
     private volatile @Nullable Engine engine;
     private volatile @Nullable Thread runner;
 
@@ -78,8 +81,16 @@ public final class TestRun {
         this.system =
                 RunFacts.system(configuration, workload, planning.needs().contains(Control.VERSIONS), progressLog);
         this.options = RunFacts.workload(configuration, system);
+        this.failFast = new FailFast(configuration.soak(), progress, progressLog);
+        this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
+        listeners.addAll(List.of(failFast, finalPhase));
         // Fail early if the workload rejects these options.
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
+    }
+
+    /** Adds a listener. Call this before {@link #execute}. */
+    public void addListener(RunListener listener) {
+        listeners.add(listener);
     }
 
     /**
@@ -105,16 +116,27 @@ public final class TestRun {
                 FaultPlanning.Faults faults = planning.faults(controls, progressLog);
                 environment.prepare(faults.needs());
                 startCluster(environment, directory);
-                log = RunLog.open(directory, info);
+                log = RunLog.open(
+                        directory,
+                        info,
+                        new RunLog.Checking(
+                                checkers(),
+                                budget(),
+                                configuration.timeLimit(),
+                                configuration.soak().diskBudget(),
+                                listeners));
                 Lifecycle.of(system).onHistoryStart(log.nanos());
                 workload.untested(options).ifPresent(log::note);
                 log.watchRoles(system, environment);
                 JvmWatchdog watchdog = JvmWatchdog.start(
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);
-                try (watchdog) {
+                try (watchdog;
+                        ResourceWatch resources = log.watchResources(
+                                environment, configuration.soak().trackHeap())) {
                     runWorkload(environment, controls, faults, log, verdict, watchdog);
                 } finally {
-                    watchdog.memoryShortage().ifPresent(verdict::harnessFailed);
+                    watchdog.memoryShortage(log.buffering()).ifPresent(verdict::harnessFailed);
+                    failFast.conclude(environment, log, configuration.timeLimit());
                     recordInternalFailure(watchdog.failure(), log, verdict);
                 }
             } finally {
@@ -230,11 +252,15 @@ public final class TestRun {
             faults.start().accept(nemesis, log);
             try (@Nullable LaggingNode lag = planning.startLaggingNode(controls, workload)) {
                 verdict.phaseEnded(
-                        workloadEngine.run(workload.pacedGenerator(options)), progress, configuration.timeLimit());
+                        workloadEngine.run(
+                                workload.pacedGenerator(options), log::checkingIsBehind, failFast::triggered),
+                        progress,
+                        configuration.timeLimit());
             }
             progress.enter(Phase.HEALING);
             nemesis.stop();
-            verdict.faults(nemesis.summary(), planning.missing(nemesis.summary()));
+            verdict.faults(
+                    nemesis.summary(), failFast.triggered() ? Optional.empty() : planning.missing(nemesis.summary()));
             nemesis.summary().describeSkipped().forEach(skipped -> log.note("skipped " + skipped));
             if (environment.lossReason().isPresent() || watchdog.threadDied()) {
                 return;
@@ -244,8 +270,7 @@ public final class TestRun {
                 return;
             }
             progress.enter(Phase.FINAL_READS);
-            FinalPhase finalPhase = workload.finalPhase(options);
-            log.recorder().history().operations().forEach(finalPhase::accept);
+            log.catchUp();
             Generator finalReads = finalPhase.generator();
             long startNanos = System.nanoTime();
             verdict.phaseEnded(
@@ -257,7 +282,7 @@ public final class TestRun {
             }
             if (replicas != null) {
                 replicas.conclude();
-                verdict.add(replicas.checker());
+                replicaChecker = replicas.checker();
             }
         }
     }
@@ -270,8 +295,7 @@ public final class TestRun {
             String message = environment.lossReason().orElse(String.valueOf(e.getMessage()));
             Optional<String> diagnosis = environment.lossReason().isPresent()
                     ? Optional.empty()
-                    : RecoveryFailure.diagnose(
-                            environment, system, FaultPeriod.in(log.recorder().history()));
+                    : RecoveryFailure.diagnose(environment, system, FaultPeriod.in(log.nemesisHistory()));
             String reason = "the cluster did not recover: "
                     + message.lines().findFirst().orElse(message);
             log.note(reason + "; see the logs under nodes/");
@@ -310,16 +334,23 @@ public final class TestRun {
         }
     }
 
-    private RunOutcome check(RunLog log, RunVerdict verdict) {
-        History history = log.history();
-        Lifecycle.of(system).finish().forEach(verdict::add);
-        verdict.add(log.coverage());
-        progress.enter(Phase.CHECKING);
-        progressLog.accept("checking " + Formats.count(history.invocations(), "operation"));
-        List<Checker> checkers = workload.runCheckers(
+    private List<Checker> checkers() {
+        return workload.runCheckers(
                 options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings()));
-        Budget budget = Budget.ofDefaults().withTime(configuration.checkBudget());
-        CheckResult result = verdict.check(checkers, history, budget);
-        return log.conclude(result, history, run -> Recognition.label(run, checkers, budget));
+    }
+
+    private Budget budget() {
+        return Budget.ofDefaults().withTime(configuration.checkBudget());
+    }
+
+    private RunOutcome check(RunLog log, RunVerdict verdict) {
+        List<Checker> systemCheckers = Lifecycle.of(system).finish();
+        progress.enter(Phase.CHECKING);
+        progressLog.accept("checking " + Formats.count(log.invocations(), "operation"));
+        CheckResult result = failFast.confirm(
+                log.check(Optional.ofNullable(replicaChecker), systemCheckers, verdict.findings()),
+                configuration.timeLimit());
+        progress.enter(Phase.REPORTING);
+        return log.conclude(result, run -> Recognition.label(run, log.recorder(), checkers(), budget()));
     }
 }

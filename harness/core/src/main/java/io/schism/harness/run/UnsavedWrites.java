@@ -45,8 +45,8 @@ final class UnsavedWrites {
      */
     private record Loss(long stalled, long dead, List<Node> nodes) {}
 
-    /** Records the event if it verifies a power failure or belongs to a membership fault. */
-    void record(FaultEvent event) {
+    /** Records the event if it verifies a power failure or belongs to a membership fault. Returns whether it is a new power failure. */
+    boolean record(FaultEvent event) {
         if (event.planned().fault().equals("membership")) {
             othersMayHaveJoined = true;
         }
@@ -56,8 +56,9 @@ final class UnsavedWrites {
             List<Node> affectedNodes = event.targets().stream()
                     .filter(node -> evidence.measurements().get(node.name()) instanceof Long bytes && bytes > 0)
                     .toList();
-            losses.putIfAbsent(event.id(), new Loss(event.time() - nanos, event.time(), affectedNodes));
+            return losses.putIfAbsent(event.id(), new Loss(event.time() - nanos, event.time(), affectedNodes)) == null;
         }
+        return false;
     }
 
     /**

@@ -41,7 +41,8 @@ final class HarnessLoop implements SystemBenchmark.Driver {
         this.options = options;
         this.recorder = Recorder.open(directory.resolve("history.jsonl"), clock);
         this.engine = new Engine(workload, stores, EngineOptions.of(options.concurrency(), options.seed()), recorder);
-        this.watch = ReplicaWatch.start(system, environment, clock::nanos, directory.resolve("replicas.jsonl"));
+        this.watch = ReplicaWatch.start(
+                system, environment, clock::nanos, directory.resolve("replicas.jsonl"), status -> {});
         this.roles = RoleWatch.start(system, environment, clock::nanos, directory.resolve("roles.jsonl"));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.run.NemesisSummary;
@@ -78,7 +79,8 @@ class MissingFaultsTest {
                 new NemesisSummary(3, 1, 1, 1, List.of(missed), injectedFamilies, List.<Problem>of(), Map.of());
         RunVerdict verdict = new RunVerdict();
         verdict.faults(summary, new FaultPlanning(run.build()).missing(summary));
-        return verdict.check(List.of(new AlwaysValid()), History.of(List.of()), Budget.ofDefaults());
+        return new CombinedChecker("run", List.of(new AlwaysValid()), verdict.findings())
+                .check(History.of(List.of()), Budget.ofDefaults());
     }
 
     private record AlwaysValid() implements Checker {

@@ -53,7 +53,7 @@ class ReadmissionIT {
         RunInfo info = RunFacts.of(configuration, system, 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         try (Environment environment = Environments.create(configuration, system, directory.path(), false, line -> {});
-                RunLog log = RunLog.open(directory, info)) {
+                RunLog log = RunLog.open(directory, info, RunLog.Checking.NONE)) {
             environment.start(system);
             Readiness.await(environment, system, START_TIMEOUT);
             Controls controls = new FaultPlanning(configuration).controls(environment, system);
@@ -73,7 +73,7 @@ class ReadmissionIT {
                             environment, system, members(membership).contains(REMOVED) ? START_TIMEOUT : shortTimeout));
 
             assertThat(members(membership)).containsExactlyElementsOf(environment.nodes());
-            assertThat(log.history().operations())
+            assertThat(log.recorder().history().operations())
                     .filteredOn(operation -> operation.f().equals("membership"))
                     .extracting(operation -> String.valueOf(((Map<?, ?>) operation.value()).get("phase")))
                     .containsExactly("begun", "healed");

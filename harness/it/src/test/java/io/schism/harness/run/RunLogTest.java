@@ -45,7 +45,7 @@ class RunLogTest {
                 RunFacts.of(configuration, Plugins.installed().system("ratis").create(), 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         History history;
-        try (RunLog log = RunLog.open(directory, info, () -> 0)) {
+        try (RunLog log = RunLog.open(directory, info, RunLog.Checking.NONE, () -> 0)) {
             log.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned(KILL)));
             log.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
             log.fault(new FaultEvent(
@@ -64,7 +64,7 @@ class RunLogTest {
             log.fault(new FaultEvent(PAUSE, 50, "pause@one", List.of(), new Skipped("the run ended first")));
             log.fault(new FaultEvent(
                     PAUSE, 60, "pause@one", List.of(), new Problem(2, Problem.Kind.NOT_INJECTED, "no such process")));
-            history = log.history();
+            history = log.recorder().history();
         }
 
         assertThat(PlanFile.read(directory.faultsFile())).isEqualTo(new Plan(List.of(KILL, PAUSE)));

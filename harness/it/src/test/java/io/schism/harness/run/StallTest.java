@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
@@ -59,11 +58,11 @@ class StallTest {
     @Test
     void recordsAStallThatIsNeitherReplayedNorCountedAsInjected() {
         RunOutcome outcome;
-        try (RunLog log = RunLog.open(directory, info, clock::get)) {
+        try (RunLog log = RunLog.open(directory, info, RunLog.Checking.NONE, clock::get)) {
             log.recorder().record(0, Type.INVOKE, "read", "k", null, null);
             clock.set(20 * SECOND);
             log.recorder().record(0, Type.OK, "read", "k", null, null);
-            outcome = log.conclude(CheckResult.valid("run", "ok"), log.history(), run -> Optional.empty());
+            outcome = log.conclude(log.check(Optional.empty(), List.of(), List.of()), run -> Optional.empty());
         }
 
         assertThat(directory.faultsFile())
@@ -96,13 +95,14 @@ class StallTest {
     }
 
     private History readAfterStall(long ttlMillis, boolean found) {
-        try (RunLog log = RunLog.open(directory, info, clock::get)) {
+        try (RunLog log = RunLog.open(directory, info, RunLog.Checking.NONE, clock::get)) {
             log.recorder().record(0, Type.INVOKE, "grant", "k", Map.of("ttl", ttlMillis), null);
             log.recorder().record(0, Type.OK, "grant", "k", Map.of("ttl", ttlMillis), null);
             clock.set(20 * SECOND);
             log.recorder().record(0, Type.INVOKE, "read", "k", null, null);
             log.recorder().record(0, Type.OK, "read", "k", found, null);
-            return log.history();
+            log.close();
+            return log.recorder().history();
         }
     }
 

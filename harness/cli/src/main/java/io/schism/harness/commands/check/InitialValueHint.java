@@ -2,12 +2,12 @@ package io.schism.harness.commands.check;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.run.CombinedChecker;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

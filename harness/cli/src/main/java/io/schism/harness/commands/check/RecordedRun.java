@@ -2,6 +2,7 @@ package io.schism.harness.commands.check;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
@@ -11,7 +12,6 @@ import io.schism.checkers.replica.ReplicaConsistency;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.custom.ClientWorkloads;
 import io.schism.harness.plugin.Plugins;
-import io.schism.harness.run.CombinedChecker;
 import io.schism.harness.run.NodeLogScan;
 import io.schism.harness.system.SystemWorkloads;
 import io.schism.results.RunInfo;

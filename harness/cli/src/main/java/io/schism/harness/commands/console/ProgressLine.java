@@ -95,7 +95,7 @@ public final class ProgressLine implements AutoCloseable {
         last = now;
         return String.format(
                         Locale.ROOT,
-                        "%s %d of %d s  %.0f/s  ok %,d  fail %,d  info %,d  %s",
+                        "%s %d of %d s  %.0f/s  ok %,d  fail %,d  info %,d  %s%s",
                         phase,
                         seconds,
                         limit.toSeconds(),
@@ -103,6 +103,9 @@ public final class ProgressLine implements AutoCloseable {
                         now.ok(),
                         now.fail(),
                         now.info(),
+                        run.verdictSoFar()
+                                .map(verdict -> verdict.describe() + "  ")
+                                .orElse(""),
                         faults)
                 .stripTrailing();
     }

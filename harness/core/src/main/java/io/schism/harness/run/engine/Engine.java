@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ public final class Engine implements AutoCloseable {
     private final Deque<Backoff> backoffs = new ArrayDeque<>();
     private Context context;
     private Generator generator;
+    private BooleanSupplier holding = () -> false;
     private int pendingCount;
     private long nextCheck;
     private boolean exhausted;
@@ -95,8 +97,19 @@ public final class Engine implements AutoCloseable {
      * exception in the generator ends the phase but preserves the history.
      */
     public PhaseEnd run(Generator phase) {
+        return run(phase, () -> false, () -> false);
+    }
+
+    /**
+     * Runs one phase like {@link #run(Generator)}. The conditions are polled under the engine's lock and must not block.
+     *
+     * @param hold whether invocations must wait; completions and timeouts are still recorded
+     * @param end whether to end this phase as if {@link #stop} had been called
+     */
+    public PhaseEnd run(Generator phase, BooleanSupplier hold, BooleanSupplier end) {
         lock.lock();
         try {
+            holding = hold;
             generator = phase;
             problem = null;
             exhausted = false;
@@ -109,6 +122,9 @@ public final class Engine implements AutoCloseable {
             completions.await(wait, workers::serveAll);
             lock.lock();
             try {
+                if (end.getAsBoolean()) {
+                    stopped = true;
+                }
                 wait = advance();
                 phaseRunning = wait >= 0;
                 wakeUpTime = clock.nanos() + wait;
@@ -150,7 +166,7 @@ public final class Engine implements AutoCloseable {
             }
             Generator.Next step = pollGenerator();
             if (step instanceof Generator.Emit emit) {
-                long wait = perform(emit);
+                long wait = holding.getAsBoolean() ? PENDING_NANOS : perform(emit);
                 if (wait > 0) {
                     workers.serve();
                     return wait;

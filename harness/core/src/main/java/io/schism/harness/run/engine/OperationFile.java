@@ -14,12 +14,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes {@code history.jsonl}. Each batch has reached the operating system when {@link #append} returns. Not
+ * Writes the history to disk. Each batch has reached the operating system when {@link #append} returns. Not
  * thread-safe.
  */
 final class OperationFile implements Closeable {
     private final JsonFactory json = new JsonFactory();
-    private final OutputStream file;
+    private OutputStream file;
+    private long bytes;
     private final Bytes lines = new Bytes();
     private @Nullable JsonGenerator generator;
     private @Nullable String problem;
@@ -43,6 +44,18 @@ final class OperationFile implements Closeable {
             line(operation);
         }
         file.write(lines.array(), 0, lines.size());
+        bytes += lines.size();
+    }
+
+    /** Continues in a new segment if the current one is full, and returns whether it did. */
+    boolean rollIfFull(Segments segments, long nextIndex) throws IOException {
+        if (!segments.isFull(bytes)) {
+            return false;
+        }
+        file.close();
+        file = segments.roll(nextIndex);
+        bytes = 0;
+        return true;
     }
 
     private void line(Operation operation) throws IOException {

@@ -3,6 +3,7 @@ package io.schism.harness.run.engine;
 import io.schism.checkers.Formats;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.DaemonThread;
 import java.io.IOException;
@@ -10,18 +11,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the history, assigning each operation its index and time and keeping it in memory for the checkers.
- * Thread-safe.
+ * Records the history, assigning each operation its index and time. A short history also stays in memory. Once it is
+ * split into {@link Segments}, operations are forgotten as soon as they are written. Thread-safe.
  *
  * <p>A writer thread hands operations to the operating system within 50 ms, so killing this process loses at most the
  * last 100 ms. Recording blocks if the disk is too slow. If the disk fails, the history continues in memory and
  * {@link #problem} reports the error.
  */
-public final class Recorder implements AutoCloseable {
+public final class Recorder implements HistoryArchive, AutoCloseable {
     /** The maximum number of unwritten operations. Writing this many takes well below 100 ms. */
     private static final int BACKLOG_LIMIT = 32_768;
     /** The number of unwritten operations that triggers an immediate write. */
@@ -37,35 +39,56 @@ public final class Recorder implements AutoCloseable {
     private final Thread writer;
     private final Object lock = new Object();
 
-    private final List<Operation> operations = new ArrayList<>();
-    private int written;
+    private final @Nullable Segments segments;
+    private final Consumer<Operation> listener;
+    /** The operations from index {@link #forgotten} onwards. */
+    private List<Operation> operations = new ArrayList<>();
+
+    private long forgotten;
+    private long written;
     private boolean closed;
+    private boolean writerFailed;
     private @Nullable String problem;
 
-    private Recorder(Clock clock, OperationFile file, IntFunction<String> nodeOf) {
+    private Recorder(
+            Clock clock,
+            OperationFile file,
+            IntFunction<String> nodeOf,
+            @Nullable Segments segments,
+            Consumer<Operation> listener) {
         this.nodeOf = nodeOf;
         this.clock = clock;
         this.file = file;
+        this.segments = segments;
+        this.listener = listener;
         this.writer = DaemonThread.of("schism-recorder", this::write);
     }
 
     /**
-     * Creates a history file.
+     * Creates a history file that is never split.
      *
      * @throws IOException if the file cannot be created
      */
     public static Recorder open(Path path, Clock clock) throws IOException {
-        return open(path, clock, process -> "");
+        return open(path, clock, process -> "", null, operation -> {});
     }
 
     /**
      * Creates a history file whose operations name their node.
      *
      * @param nodeOf returns the node that a process is connected to, or an empty string if that is unknown
+     * @param segments splits the history when it gets long, or null to keep one file
+     * @param listener receives each operation in order, while recording is locked; must not block
      * @throws IOException if the file cannot be created
      */
-    public static Recorder open(Path path, Clock clock, IntFunction<String> nodeOf) throws IOException {
-        Recorder recorder = new Recorder(clock, OperationFile.create(path), nodeOf);
+    public static Recorder open(
+            Path path,
+            Clock clock,
+            IntFunction<String> nodeOf,
+            @Nullable Segments segments,
+            Consumer<Operation> listener)
+            throws IOException {
+        Recorder recorder = new Recorder(clock, OperationFile.create(path), nodeOf, segments, listener);
         recorder.writer.start();
         return recorder;
     }
@@ -101,7 +124,7 @@ public final class Recorder implements AutoCloseable {
             @Nullable Object error,
             @Nullable ErrorKind errorKind) {
         synchronized (lock) {
-            if (operations.size() - written >= BACKLOG_LIMIT) {
+            if (unwritten() >= BACKLOG_LIMIT) {
                 awaitCapacity();
             }
             if (closed) {
@@ -109,7 +132,7 @@ public final class Recorder implements AutoCloseable {
             }
             String node = nodeOf.apply(process);
             Operation operation = new Operation(
-                    operations.size(),
+                    size(),
                     clock.nanos(),
                     process,
                     type,
@@ -120,7 +143,8 @@ public final class Recorder implements AutoCloseable {
                     node.isEmpty() ? null : node,
                     errorKind);
             operations.add(operation);
-            int waiting = operations.size() - written;
+            listener.accept(operation);
+            long waiting = unwritten();
             if (waiting == 1 || waiting == BATCH) {
                 lock.notifyAll();
             }
@@ -133,17 +157,50 @@ public final class Recorder implements AutoCloseable {
         return record(Operation.NEMESIS, Operation.Type.INFO, f, null, value, null);
     }
 
-    /** Returns the history recorded so far. */
-    public History history() {
+    /** Returns the number of operations recorded so far. */
+    public long size() {
         synchronized (lock) {
-            return History.of(operations);
+            return forgotten + operations.size();
         }
     }
 
-    /** Returns the error in writing the file, if any. The in-memory history is always complete. */
+    private long unwritten() {
+        return forgotten + operations.size() - written;
+    }
+
+    /** Returns whether the whole history is in memory. */
+    public boolean inMemory() {
+        synchronized (lock) {
+            return forgotten == 0;
+        }
+    }
+
+    /** Returns the history recorded so far. Unless it is {@linkplain #inMemory in memory}, it may not fit there. */
+    public History history() {
+        List<Operation> all = new ArrayList<>();
+        read(0, Long.MAX_VALUE, all::add);
+        return History.of(all);
+    }
+
+    @Override
+    public void read(long from, long to, Consumer<Operation> consumer) {
+        long onDisk;
+        List<Operation> recent;
+        synchronized (lock) {
+            onDisk = forgotten;
+            int end = (int) Math.max(0, Math.min(to - forgotten, operations.size()));
+            recent = List.copyOf(operations.subList((int) Math.max(0, Math.min(from - forgotten, end)), end));
+        }
+        if (segments != null && from < onDisk) {
+            segments.files().read(Math.max(0, from), Math.min(to, onDisk), consumer);
+        }
+        recent.forEach(consumer);
+    }
+
+    /** Returns the error in writing the file, if any. Operations that could not be written stay in memory. */
     public Optional<String> problem() {
         synchronized (lock) {
-            return Optional.ofNullable(problem);
+            return Optional.ofNullable(problem).or(() -> segments == null ? Optional.empty() : segments.problem());
         }
     }
 
@@ -159,21 +216,33 @@ public final class Recorder implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        if (segments != null) {
+            segments.close();
+        }
         synchronized (lock) {
             if (writer.isAlive() && problem == null) {
                 problem = "writing the history timed out after " + CLOSE_MILLIS / 1_000
-                        + " s; the file is missing the last " + Formats.count(operations.size() - written, "operation");
+                        + " s; the file is missing the last " + Formats.count(unwritten(), "operation");
             }
         }
     }
 
     private void write() {
         try (file) {
+            boolean split = false;
             List<Operation> batch = nextBatch();
             while (!batch.isEmpty()) {
+                // Roll before appending, so that the newest segment is never empty for long.
+                split |= segments != null
+                        && file.rollIfFull(segments, batch.get(0).index());
                 file.append(batch);
                 synchronized (lock) {
                     written += batch.size();
+                    if (split) {
+                        operations =
+                                new ArrayList<>(operations.subList((int) (written - forgotten), operations.size()));
+                        forgotten = written;
+                    }
                     problem = problem == null ? file.problem() : problem;
                     lock.notifyAll();
                 }
@@ -181,6 +250,7 @@ public final class Recorder implements AutoCloseable {
             }
         } catch (IOException | InterruptedException | OutOfMemoryError e) {
             synchronized (lock) {
+                writerFailed = true;
                 problem = "the history could not be written: " + e.getMessage()
                         + "; the file is incomplete from operation " + written + " onwards";
                 lock.notifyAll();
@@ -194,16 +264,16 @@ public final class Recorder implements AutoCloseable {
      */
     private List<Operation> nextBatch() throws InterruptedException {
         synchronized (lock) {
-            while (operations.size() == written && !closed) {
+            while (unwritten() == 0 && !closed) {
                 lock.wait();
             }
             long remainingMillis = LINGER_MILLIS;
             long end = System.nanoTime() / 1_000_000 + LINGER_MILLIS;
-            while (operations.size() - written < BATCH && !closed && remainingMillis > 0) {
+            while (unwritten() < BATCH && !closed && remainingMillis > 0) {
                 lock.wait(remainingMillis);
                 remainingMillis = end - System.nanoTime() / 1_000_000;
             }
-            return new ArrayList<>(operations.subList(written, operations.size()));
+            return new ArrayList<>(operations.subList((int) (written - forgotten), operations.size()));
         }
     }
 
@@ -213,7 +283,7 @@ public final class Recorder implements AutoCloseable {
      */
     private void awaitCapacity() {
         boolean interrupted = false;
-        while (operations.size() - written >= BACKLOG_LIMIT && problem == null && !closed) {
+        while (unwritten() >= BACKLOG_LIMIT && !writerFailed && !closed) {
             try {
                 lock.wait();
             } catch (InterruptedException e) {

@@ -52,11 +52,18 @@ public final class ReplicaWatch implements AutoCloseable {
     private final List<Node> nodes;
     private final Map<Node, NodeWatch> watches = new LinkedHashMap<>();
     private final JsonLines log;
+    private final Consumer<Observation> listener;
     private final List<Observation> observations = new ArrayList<>();
     private final CountDownLatch stopSignal = new CountDownLatch(1);
     private final Thread sampler = DaemonThread.of("schism-replicas", this::sample);
 
-    private ReplicaWatch(Database system, Environment environment, LongSupplier nanos, JsonLines log) {
+    private ReplicaWatch(
+            Database system,
+            Environment environment,
+            LongSupplier nanos,
+            JsonLines log,
+            Consumer<Observation> listener) {
+        this.listener = listener;
         this.nodes = environment.nodes();
         this.log = log;
         nodes.forEach(node -> watches.put(
@@ -73,9 +80,11 @@ public final class ReplicaWatch implements AutoCloseable {
      *
      * @param nanos supplies the nanoseconds since the start of the run
      * @param file the file that stores the responses
+     * @param listener receives each response; must not block
      */
-    public static ReplicaWatch start(Database system, Environment environment, LongSupplier nanos, Path file) {
-        ReplicaWatch watch = new ReplicaWatch(system, environment, nanos, new JsonLines(file));
+    public static ReplicaWatch start(
+            Database system, Environment environment, LongSupplier nanos, Path file, Consumer<Observation> listener) {
+        ReplicaWatch watch = new ReplicaWatch(system, environment, nanos, new JsonLines(file), listener);
         watch.sampler.start();
         return watch;
     }
@@ -175,6 +184,7 @@ public final class ReplicaWatch implements AutoCloseable {
         synchronized (observations) {
             observations.add(observation);
         }
+        listener.accept(observation);
         log.append(observation); // on a full disk this throws, and the node counts as unresponsive
     }
 

@@ -23,11 +23,13 @@ final class Directories {
     private final LocalLayout layout;
     private final Set<Node> nodes = new ConcurrentSkipListSet<>();
     private final Optional<NodeDisks> disks;
+    private volatile boolean keepData;
 
     /** Creates the directories of all nodes in the layout. */
     Directories(LocalLayout layout, Optional<NodeDisks> disks) {
         this.layout = layout;
         this.disks = disks;
+        this.keepData = layout.keepData();
         layout.nodes().forEach(node -> requireNoOldData(data(node)));
         layout.nodes().forEach(this::add);
     }
@@ -120,9 +122,13 @@ final class Directories {
         }
     }
 
-    /** Deletes the nodes' data directories, unless {@link LocalLayout#keepData()} is set. */
+    void keepData() {
+        keepData = true;
+    }
+
+    /** Deletes the nodes' data directories, unless the layout or a call of {@link #keepData} keeps them. */
     void removeData() throws IOException {
-        if (layout.keepData()) {
+        if (keepData) {
             return;
         }
         for (Node node : nodes) {

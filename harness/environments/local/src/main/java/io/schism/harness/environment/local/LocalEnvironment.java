@@ -10,6 +10,7 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.environment.NodeUsage;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.local.cgroup.ControlGroups;
 import io.schism.harness.environment.local.proxy.LinkProxy;
@@ -262,6 +263,18 @@ public final class LocalEnvironment implements Environment {
     @Override
     public Optional<Path> liveLog(Node node) {
         return Optional.of(directories.logs(node).resolve(LocalProcesses.LOG));
+    }
+
+    @Override
+    public NodeUsage usage(Node node) {
+        // Measure the backing directory, because the mount point hangs during a disk fault.
+        return NodeUsage.measure(processes.pid(node), Optional.of(directories.data(node)));
+    }
+
+    @Override
+    public Optional<Path> keepData() {
+        directories.keepData();
+        return Optional.of(layout.dataDirectory());
     }
 
     @Override
