@@ -19,8 +19,8 @@ RUN echo 'schism:x:10001:10001::/home/schism:/bin/sh' >>/etc/passwd \
 USER 10001:10001
 ENV HOME=/home/schism LANG=C.UTF-8
 WORKDIR /work
-# The second start creates the class-data archive, so that containers start quickly.
-RUN schism --version && schism --version
+# The second start creates the class-data archives, so that containers start quickly.
+RUN for start in 1 2; do schism --version && schism test --help >/dev/null; done
 
 ENTRYPOINT ["schism"]
 CMD ["--help"]

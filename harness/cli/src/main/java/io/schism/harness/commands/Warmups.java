@@ -26,15 +26,22 @@ public final class Warmups {
 
     private Warmups() {}
 
-    /** Runs every {@link Warmup} and halts with status 0, even if one of them fails or hangs. */
+    /**
+     * Runs a few commands and, given the argument {@code cluster}, every {@link Warmup}. Halts with status 0, even if
+     * one of them fails or hangs.
+     */
     public static void main(String[] arguments) throws InterruptedException {
-        DaemonThread.start("schism-warmup", Warmups::runAll).join(TIMEOUT.toMillis());
+        boolean cluster = List.of(arguments).contains("cluster");
+        DaemonThread.start("schism-warmup", () -> runAll(cluster)).join(TIMEOUT.toMillis());
         Runtime.getRuntime().halt(0);
     }
 
-    private static void runAll() {
+    private static void runAll(boolean cluster) {
         run(Warmups::runCommands);
-        ServiceLoader.load(Warmup.class).forEach(Warmups::run);
+        if (cluster) {
+            run(directory -> execute("test", "--help"));
+            ServiceLoader.load(Warmup.class).forEach(Warmups::run);
+        }
     }
 
     private static void run(Warmup warmup) {
@@ -45,14 +52,13 @@ public final class Warmups {
         }
     }
 
-    /** Checks a valid and an invalid history, and parses the options of a test. */
+    /** Checks a valid and an invalid history. */
     private static void runCommands(Path directory) throws IOException {
         Path valid = Files.writeString(directory.resolve("valid.jsonl"), HISTORY.formatted(2));
         Path invalid = Files.writeString(directory.resolve("invalid.jsonl"), HISTORY.formatted(3));
         execute("check", valid.toString());
         execute("check", "--model", "cas-register", "--json", valid.toString());
         execute("check", invalid.toString());
-        execute("test", "--help");
     }
 
     private static void execute(String... arguments) {
