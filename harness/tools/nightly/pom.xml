@@ -59,11 +59,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-etcd</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-local</artifactId>
       <scope>test</scope>
     </dependency>

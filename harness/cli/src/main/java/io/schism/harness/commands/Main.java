@@ -9,6 +9,7 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.Heap;
 import io.schism.harness.run.Version;
+import io.schism.harness.system.ReportFormat;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.RunStoreException;
 import java.io.PrintWriter;
@@ -20,11 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -121,7 +125,18 @@ public final class Main implements Runnable, Subcommand.Root {
         if (test != null && selected.test("test")) {
             TestHelp.showCommon(test);
         }
+        CommandLine check = line.getSubcommands().get("check");
+        if (check != null) {
+            check.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, Main::describeWithReportFormats);
+        }
         return withConventions(line);
+    }
+
+    private static String describeWithReportFormats(Help help) {
+        return help.description()
+                + Plugins.installed().services(ReportFormat.class).stream()
+                        .map(format -> "PATH can also be " + format.description() + "." + System.lineSeparator())
+                        .collect(Collectors.joining());
     }
 
     /** Gives a parser the duration syntax, one-line errors and exit codes of {@code schism}, and returns it. */

@@ -71,6 +71,11 @@ public final class Plugins {
         return new Plugins(loader, unlisted);
     }
 
+    /** Returns the class loader that provides the plug-ins and their resources. */
+    public ClassLoader classLoader() {
+        return loader;
+    }
+
     /** Returns a new instance of every implementation of a service, in class path order. */
     public <T> List<T> services(Class<T> service) {
         return ServiceLoader.load(service, loader).stream()
@@ -113,10 +118,7 @@ public final class Plugins {
      * @throws IllegalArgumentException if there is no environment
      */
     public EnvironmentProvider defaultEnvironment() {
-        return environments().stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "no environment is installed; add io.schism:schism-local to the class path"));
+        return environments().stream().findFirst().orElseThrow(Plugins::noEnvironment);
     }
 
     /**
@@ -129,11 +131,13 @@ public final class Plugins {
         return all.stream()
                 .filter(provider -> provider.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--env (" + name + ") is unknown or not installed; use "
-                        + all.stream()
-                                .map(EnvironmentProvider::name)
-                                .collect(Collectors.joining(", "))
-                                .replaceFirst(", (?=[^,]*$)", " or ")));
+                .orElseThrow(() -> all.isEmpty()
+                        ? noEnvironment()
+                        : new IllegalArgumentException("--env (" + name + ") is unknown or not installed; use "
+                                + all.stream()
+                                        .map(EnvironmentProvider::name)
+                                        .collect(Collectors.joining(", "))
+                                        .replaceFirst(", (?=[^,]*$)", " or ")));
     }
 
     /** Returns all systems: the default, the other installed ones by name, and then the {@link #userSystems}. */
@@ -203,6 +207,11 @@ public final class Plugins {
 
     private static boolean isFromUser(DatabaseProvider system) {
         return !Objects.equals(system.getClass().getClassLoader(), Plugins.class.getClassLoader());
+    }
+
+    private static IllegalArgumentException noEnvironment() {
+        return new IllegalArgumentException(
+                "no environment is installed; add io.schism:schism-local to the class path");
     }
 
     private static IllegalArgumentException noSystem() {

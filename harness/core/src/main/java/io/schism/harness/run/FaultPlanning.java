@@ -70,7 +70,7 @@ final class FaultPlanning {
     FaultPlanning(RunConfiguration configuration) {
         this.configuration = configuration;
         this.catalog = configuration.plugins().faults();
-        this.explicitPlan = configuration.plan().map(PlanFile::read);
+        this.explicitPlan = configuration.plan().map(file -> PlanFile.read(configuration.plugins(), file));
         explicitPlan.ifPresent(catalog::check);
         this.selection = explicitPlan.isPresent() || configuration.targeted() ? FaultSelection.NONE : selected();
     }

@@ -1,7 +1,7 @@
 package io.schism.harness.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.schism.harness.bugs.BugPlans;
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.results.store.Json;
 import java.io.IOException;
@@ -16,16 +16,21 @@ import java.util.Optional;
 public final class PlanFile {
     private PlanFile() {}
 
+    /** Like {@link #read(Plugins, Path)}, with the built-in plans of the installed modules. */
+    public static Plan read(Path file) {
+        return read(Plugins.installed(), file);
+    }
+
     /**
      * Reads the planned faults.
      *
      * @throws IllegalArgumentException if the file is unreadable or is not a valid plan
      */
-    public static Plan read(Path file) {
+    public static Plan read(Plugins plugins, Path file) {
         List<Map<String, Object>> lines = new ArrayList<>();
         int number = 0;
         try {
-            for (String line : linesOf(file)) {
+            for (String line : linesOf(plugins, file)) {
                 number++;
                 Map<String, Object> event = Json.object(line);
                 if ("planned".equals(event.get("event"))) {
@@ -44,8 +49,8 @@ public final class PlanFile {
         return Plan.fromMaps(lines);
     }
 
-    private static List<String> linesOf(Path file) throws IOException {
-        Optional<List<String>> builtin = BugPlans.lines(file.toString());
+    private static List<String> linesOf(Plugins plugins, Path file) throws IOException {
+        Optional<List<String>> builtin = BugPlans.lines(plugins, file.toString());
         return builtin.isPresent() ? builtin.get() : Files.readAllLines(file);
     }
 }

@@ -5,10 +5,11 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.harness.bugs.Recognition;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
+import io.schism.harness.recognition.Recognition;
 import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.Engine;
 import io.schism.harness.run.engine.EngineOptions;
@@ -351,6 +352,9 @@ public final class TestRun {
                 log.check(Optional.ofNullable(replicaChecker), systemCheckers, verdict.findings()),
                 configuration.timeLimit());
         progress.enter(Phase.REPORTING);
-        return log.conclude(result, run -> Recognition.label(run, log.recorder(), checkers(), budget()));
+        return log.conclude(
+                result,
+                run -> Recognition.label(
+                        run, log.recorder(), KnownBugs.of(configuration.system()), checkers(), budget()));
     }
 }

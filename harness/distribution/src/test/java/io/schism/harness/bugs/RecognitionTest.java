@@ -15,6 +15,9 @@ import io.schism.checkers.lock.MutualExclusion;
 import io.schism.checkers.model.Models;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.set.SetFull;
+import io.schism.harness.campaign.BugCatalog;
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.recognition.Recognition;
 import io.schism.nemesis.target.Link;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
@@ -46,6 +49,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * to n1, n2 and n3.
  */
 class RecognitionTest {
+    private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
+
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final Map<String, String> RATIS = Map.of("version", "3.3.0", "read", "linearizable");
     private static final Map<String, String> ETCD = Map.of("version", "3.7.5");
@@ -265,10 +270,10 @@ class RecognitionTest {
     void everyLabelLinksToItsDocumentationAndCanBeAccepted() throws IOException {
         List<String> page = Files.readAllLines(Path.of("../../docs/reference/bugs.md"));
 
-        assertThat(KnownBugs.recognizable()).isNotEmpty().allSatisfy(bug -> {
+        assertThat(BUGS.recognizable()).isNotEmpty().allSatisfy(bug -> {
             assertThat(page).contains("## " + bug.id());
             assertThat(bug.workaround()).matches("(run with|leave out) --.+|read .+");
-            assertThat(KnownBugs.requireKnown(bug.id())).isEqualTo(bug.id());
+            assertThat(BUGS.requireKnown(bug.id())).isEqualTo(bug.id());
         });
     }
 
@@ -349,7 +354,10 @@ class RecognitionTest {
         RunInfo info =
                 new RunInfo(workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), settings);
         Optional<BugLabel> label = Recognition.label(
-                new RunRecord(info, history, faults, result, List.of(), roles), List.of(checker), Budget.ofDefaults());
+                new RunRecord(info, history, faults, result, List.of(), roles),
+                KnownBugs.of(Plugins.installed().system(system)),
+                List.of(checker),
+                Budget.ofDefaults());
         return label.map(found -> (found.confirmed() ? "" : "resembles ") + found.id())
                 .orElse("none");
     }

@@ -3,22 +3,24 @@ package io.schism.harness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.bugs.KnownBug;
-import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.campaign.BugCatalog;
 import io.schism.harness.commands.console.ExitCode;
-import io.schism.harness.commands.nightly.BugsCommand;
+import io.schism.harness.plugin.Plugins;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BugsCommandTest {
+    private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
+
     @Test
     void listsOneBugPerLine() {
         CommandRun run = CommandRun.of("bugs", "--list");
 
         assertThat(run.exit()).isZero();
         List<String> lines = run.out().lines().toList();
-        assertThat(lines).hasSize(1 + KnownBugs.all().size());
-        for (int row = 0; row < KnownBugs.all().size(); row++) {
-            KnownBug bug = KnownBugs.all().get(row);
+        assertThat(lines).hasSize(1 + BUGS.all().size());
+        for (int row = 0; row < BUGS.all().size(); row++) {
+            KnownBug bug = BUGS.all().get(row);
             assertThat(lines.get(row + 1))
                     .startsWith(bug.name() + " ")
                     .contains(
@@ -35,7 +37,7 @@ class BugsCommandTest {
     void showsDetailsOfNamedBug() {
         CommandRun run = CommandRun.of("bugs", "jetcd-wr", "--list");
 
-        KnownBug bug = KnownBugs.named("jetcd-wr");
+        KnownBug bug = BUGS.named("jetcd-wr");
         assertThat(run.exit()).isZero();
         assertThat(run.out())
                 .contains(bug.guarantee(), bug.explanation())
@@ -71,11 +73,11 @@ class BugsCommandTest {
 
     @Test
     void skipsBugThatRequiresAnotherEtcdVersion() {
-        KnownBug bug = KnownBugs.named("etcd-stale-linearizable-reads");
+        KnownBug bug = BUGS.named("etcd-stale-linearizable-reads");
 
-        assertThat(BugsCommand.refusal(bug, "3.4.23")).isEmpty();
-        assertThat(BugsCommand.refusal(bug, "3.5.16")).isEmpty();
-        assertThat(BugsCommand.refusal(bug, "3.5.30"))
+        assertThat(bug.unsupportedReason("3.4.23")).isEmpty();
+        assertThat(bug.unsupportedReason("3.5.16")).isEmpty();
+        assertThat(bug.unsupportedReason("3.5.30"))
                 .hasValueSatisfying(line -> assertThat(line)
                         .contains(bug.name(), "3.4.23 or 3.5.16", "but found 3.5.30", "schism fetch etcd 3.4.23")
                         .hasLineCount(1));

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.schism.harness.bugs.BugPlans;
 import io.schism.harness.bugs.KnownBug;
-import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.campaign.BugCatalog;
 import io.schism.harness.plugin.Plugins;
+import io.schism.harness.run.BugPlans;
 import io.schism.harness.system.Settings;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Plan;
@@ -24,9 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the command-line arguments of every known bug without starting a run. */
 class KnownBugsTest {
+    private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
+
     @Test
     void namesAreUnique() {
-        assertThat(KnownBugs.all()).extracting(KnownBug::name).doesNotHaveDuplicates();
+        assertThat(BUGS.all()).extracting(KnownBug::name).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
@@ -57,15 +59,15 @@ class KnownBugsTest {
 
     @Test
     void rejectsUnknownBuiltinPlan() {
-        assertThatThrownBy(() -> BugPlans.lines("builtin:no-such-plan"))
+        assertThatThrownBy(() -> BugPlans.lines(Plugins.installed(), "builtin:no-such-plan"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("builtin:no-such-plan");
-        assertThat(BugPlans.lines("faults.jsonl")).isEmpty();
+        assertThat(BugPlans.lines(Plugins.installed(), "faults.jsonl")).isEmpty();
     }
 
     private static List<Object[]> commandLines() {
         List<Object[]> commandLines = new ArrayList<>();
-        KnownBugs.all().forEach(bug -> {
+        BUGS.all().forEach(bug -> {
             commandLines.add(new Object[] {bug.name(), bug.reproduction()});
             commandLines.add(new Object[] {bug.name() + ", control", bug.control()});
         });
@@ -75,7 +77,7 @@ class KnownBugsTest {
     private static void assertPlanIsValid(String name) {
         ObjectMapper json = new ObjectMapper();
         List<Map<String, Object>> lines = new ArrayList<>();
-        BugPlans.lines(name).orElseThrow().forEach(line -> {
+        BugPlans.lines(Plugins.installed(), name).orElseThrow().forEach(line -> {
             try {
                 lines.add(json.readValue(line, new TypeReference<Map<String, Object>>() {}));
             } catch (java.io.IOException e) {

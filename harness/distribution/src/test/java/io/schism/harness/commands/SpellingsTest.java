@@ -2,8 +2,8 @@ package io.schism.harness.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.bugs.BugPlans;
 import io.schism.harness.plugin.Plugins;
+import io.schism.harness.run.BugPlans;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.system.Settings;
@@ -72,11 +72,12 @@ class SpellingsTest {
                                 .name())
                         .isEqualToIgnoringCase(current);
             case PLAN_PREFIX ->
-                assertThat(BugPlans.lines(old + "power-failure")).isPresent();
+                assertThat(BugPlans.lines(Plugins.installed(), old + "power-failure"))
+                        .isPresent();
             case PLAN ->
-                assertThat(BugPlans.lines("builtin:" + old))
+                assertThat(BugPlans.lines(Plugins.installed(), "builtin:" + old))
                         .isPresent()
-                        .isEqualTo(BugPlans.lines("builtin:" + current));
+                        .isEqualTo(BugPlans.lines(Plugins.installed(), "builtin:" + current));
             case SETTING -> {
                 Map<String, String> settings = Map.of(old.split("=")[0], old.split("=")[1]);
                 assertThat(Settings.of(

@@ -2,11 +2,14 @@ package io.schism.harness.reference;
 
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
-import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.campaign.BugCatalog;
+import io.schism.harness.plugin.Plugins;
 import java.util.stream.Collectors;
 
-/** Generates {@code bugs.md} from the {@link KnownBugs}. */
+/** Generates {@code bugs.md} from the {@link BugCatalog}. */
 final class BugPage {
+    private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
+
     private BugPage() {}
 
     static String text() {
@@ -23,7 +26,7 @@ final class BugPage {
                 | bug | software | reproduced in | probability |
                 | --- | --- | --- | --- |
                 """);
-        for (KnownBug bug : KnownBugs.all()) {
+        for (KnownBug bug : BUGS.all()) {
             page.append("| [%s](#%s) | %s | %d of %d runs | %s |\n"
                     .formatted(
                             bug.name(),
@@ -33,7 +36,7 @@ final class BugPage {
                             bug.measured().runs(),
                             bug.measured().bounds()));
         }
-        KnownBugs.all().forEach(bug -> page.append(section(bug)));
+        BUGS.all().forEach(bug -> page.append(section(bug)));
         page.append("""
 
                 ## etcd-first-event-lacks-previous-value

@@ -38,9 +38,9 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Check histories recorded by Schism, Jepsen, Elle, Porcupine, PolySI or etcd's robustness " + "tests.",
-            "PATH is a run directory or its report.html, a Jepsen store directory, an etcd robustness "
-                    + "report, or a history file (.jsonl, .edn, .json, history.txt, jepsen.log; optionally .gz)."
+            "Check histories recorded by Schism, Jepsen, Elle, Porcupine, PolySI or a system's own tests.",
+            "PATH is a run directory or its report.html, a Jepsen store directory, or a history file "
+                    + "(.jsonl, .edn, .json, history.txt, jepsen.log; optionally .gz)."
         },
         footer = {
             "",

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A source of histories and their metadata: a {@link RecordedRun}, an {@link EtcdReportFiles}, or a plain file. */
+/** A source of histories and their metadata: a {@link RecordedRun}, a {@link SystemReport}, or a plain file. */
 interface CheckSource {
     /** The path that denotes standard input. */
     Path INPUT = Path.of("-");
@@ -38,7 +38,7 @@ interface CheckSource {
         if (RecordedRun.at(directory)) {
             return RecordedRun.of(plugins, directory, options);
         }
-        Optional<CheckSource> report = EtcdReportFiles.at(path);
+        Optional<CheckSource> report = SystemReport.at(plugins, path);
         if (report.isPresent()) {
             return report.get();
         }

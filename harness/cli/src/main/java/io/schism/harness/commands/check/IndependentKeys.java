@@ -21,7 +21,7 @@ record IndependentKeys(Checker checker) implements Checker {
     /** Operations that are invoked without a value. */
     private static final Set<String> READS = Set.of("read", "get", "dequeue", "drain");
 
-    /** The {@code [version value]} placeholder of a read invocation in Jepsen's etcd tests. */
+    /** The {@code [version value]} placeholder of a read invocation in Jepsen's versioned register tests. */
     static final List<?> VERSIONED_READ = Arrays.asList(null, null);
 
     @Override

@@ -36,7 +36,13 @@ public sealed interface Experiment {
      * @param arguments the arguments of {@code ./schism test}, without the seed and the run directory
      * @param requiredEvent the event that must occur for a valid run to be conclusive
      */
-    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {}
+    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
+        /** Returns the value of {@code --system}, which the arguments must include. */
+        String system() {
+            List<String> words = List.of(arguments.split(" "));
+            return words.get(words.indexOf("--system") + 1);
+        }
+    }
 
     /** An event whose occurrence shows that a run exercised the behavior that the lesson is about. */
     enum RequiredEvent {

@@ -1,6 +1,7 @@
 package io.schism.harness.lessons;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A lesson of {@code schism learn}: a sequence of multiple-choice questions, called scenes. The wording of each
@@ -42,6 +43,18 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
         Experiment change(char letter) {
             return changes.get(letter - 'a');
         }
+    }
+
+    /** Returns the names of the systems that the experiments run. */
+    public List<String> systems() {
+        return scenes.stream()
+                .flatMap(scene -> scene instanceof Remedy remedy
+                        ? remedy.changes().stream()
+                        : Stream.of(((Prediction) scene).experiment()))
+                .flatMap(experiment ->
+                        experiment instanceof Experiment.ClusterRun run ? Stream.of(run.system()) : Stream.empty())
+                .distinct()
+                .toList();
     }
 
     /** Returns the maximum score: one point per question. */

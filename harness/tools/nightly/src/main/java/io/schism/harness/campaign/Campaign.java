@@ -2,12 +2,13 @@ package io.schism.harness.campaign;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.harness.bugs.Recognition;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.campaign.RunProcess.Outcome;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
+import io.schism.harness.recognition.Recognition;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.FaultWindow;
@@ -21,6 +22,7 @@ import io.schism.results.store.RunStoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,24 +41,6 @@ import java.util.stream.Collectors;
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Campaign {
-    /**
-     * The arguments of the canary run. It partitions a node that serves local reads, which causes stale reads within
-     * seconds, even on a busy machine.
-     */
-    private static final List<String> CANARY = List.of(
-            "test",
-            "--system",
-            "ratis",
-            "--nodes",
-            "3",
-            "--set",
-            "read=stale",
-            "--faults",
-            "partition@one",
-            "--fault-interval",
-            "3s",
-            "--time-limit",
-            "12s");
 
     private static final int MAX_CANARY_ATTEMPTS = 4;
     /** The estimated duration of a run, used until the campaign has a completed run to measure. */
@@ -360,7 +344,15 @@ public final class Campaign {
 
     /** Verifies that the campaign can detect a bug, by retrying the canary until it is invalid. */
     private void canary() {
-        PlannedRun planned = new PlannedRun("canary, ratis with read=stale", "register", List.of(), CANARY);
+        Optional<KnownBugs.Canary> canary = BugCatalog.of(matrix.plugins()).canary();
+        if (canary.isEmpty()) {
+            progress.accept("no installed system has a canary, so the campaign cannot be valid");
+            return;
+        }
+        List<String> arguments = new ArrayList<>(List.of("test"));
+        arguments.addAll(canary.get().arguments());
+        PlannedRun planned = new PlannedRun(
+                "canary, " + canary.get().description(), canary.get().workload(), List.of(), arguments);
         long previousAttempts =
                 campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
         boolean detected =

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.Formats;
-import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param workloads the workload names; empty for all
  * @param faults the fault families or variants; empty for all
  * @param limits the service limits that every run must meet
- * @param accept the known bugs from {@link KnownBugs} that do not make the campaign invalid
+ * @param accept the known bugs from the {@link BugCatalog} that do not make the campaign invalid
  * @param file the source file, for error messages
  * @param plugins the registry in which the names are looked up
  */
@@ -82,7 +81,7 @@ record Matrix(
                 plugins);
         check("workloads", matrix.workloads, plugins::workload);
         check("faults", matrix.faults, fault -> requireKnown(plugins.faults(), fault));
-        check("accept", matrix.accept, KnownBugs::requireKnown);
+        check("accept", matrix.accept, BugCatalog.of(plugins)::requireKnown);
         return matrix;
     }
 

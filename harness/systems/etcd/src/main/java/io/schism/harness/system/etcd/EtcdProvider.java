@@ -1,5 +1,7 @@
 package io.schism.harness.system.etcd;
 
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.Programs;
@@ -27,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Provides {@code --system etcd}. Supports etcd 3.4 and later, as a local binary or a container image. */
-public final class EtcdProvider implements DatabaseProvider, Documented, TestDefaults, Binaries {
+public final class EtcdProvider implements DatabaseProvider, Documented, TestDefaults, Binaries, KnownBugs {
     private static final String API_SERVER = "kube-apiserver";
     /**
      * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
@@ -256,5 +258,16 @@ public final class EtcdProvider implements DatabaseProvider, Documented, TestDef
                 .filter(Files::isExecutable)
                 .forEach(programs::add);
         return Packaging.ofPrograms(EtcdVersion.of(etcd.toString()).text(), programs);
+    }
+
+    @Override
+    public List<KnownBug> knownBugs() {
+        return EtcdBugs.ALL;
+    }
+
+    @Override
+    public List<Recognizable> recognizableBugs() {
+        return Stream.concat(KnownBugs.super.recognizableBugs().stream(), Stream.of(EtcdBugs.MISSING_PREV_KV))
+                .toList();
     }
 }

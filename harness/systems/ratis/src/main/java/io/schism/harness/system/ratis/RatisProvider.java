@@ -1,5 +1,7 @@
 package io.schism.harness.system.ratis;
 
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.DatabaseProvider;
@@ -15,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
-public final class RatisProvider implements DatabaseProvider, Documented, TestDefaults, Binaries {
+public final class RatisProvider implements DatabaseProvider, Documented, TestDefaults, Binaries, KnownBugs {
     @Override
     public String name() {
         return "ratis";
@@ -79,5 +81,15 @@ public final class RatisProvider implements DatabaseProvider, Documented, TestDe
     @Override
     public List<Packaging> packagings(List<String> programs, Consumer<String> progress) {
         return List.of(new RatisSystem(RatisSettings.of(Map.of())).packaging());
+    }
+
+    @Override
+    public List<KnownBug> knownBugs() {
+        return RatisBugs.ALL;
+    }
+
+    @Override
+    public Optional<Canary> canary() {
+        return Optional.of(RatisBugs.CANARY);
     }
 }

@@ -81,6 +81,9 @@ public final class LearnCommand extends Subcommand {
     }
 
     private int play(Lesson lesson, Phrases phrases, Scores scores, PrintWriter out) {
+        missingSystem(lesson).ifPresent(system -> {
+            throw new EnvironmentException(phrases.format("missing", lesson.number(), system));
+        });
         Phrases lessonPhrases = phrases.of(lesson);
         print(out, lessonPhrases.format("head", lesson.number(), lessonPhrases.format("title")));
         print(out, lessonPhrases.format(lesson.seconds() == 0 ? "duration.none" : "duration", lesson.seconds()));
@@ -100,6 +103,13 @@ public final class LearnCommand extends Subcommand {
             print(out, lessonPhrases.format("left"));
             return ExitCode.VALID.number();
         }
+    }
+
+    /** Returns a system that the lesson runs but that is not installed. */
+    private Optional<String> missingSystem(Lesson lesson) {
+        return lesson.systems().stream()
+                .filter(system -> plugins().findSystem(system).isEmpty())
+                .findFirst();
     }
 
     static void print(PrintWriter out, String text) {
@@ -129,7 +139,7 @@ public final class LearnCommand extends Subcommand {
         }
     }
 
-    private static String list(Phrases phrases, Scores scores) {
+    private String list(Phrases phrases, Scores scores) {
         StringBuilder text = new StringBuilder(phrases.format("list.head")).append("\n\n");
         List<Lesson> lessons = LessonCatalog.all();
         int widest = lessons.stream()
@@ -140,11 +150,16 @@ public final class LearnCommand extends Subcommand {
         for (Lesson lesson : lessons) {
             String title = phrases.of(lesson).format("title");
             OptionalInt points = scores.of(lesson);
-            next = next.isEmpty() && points.isEmpty() ? Optional.of(lesson) : next;
+            Optional<String> missing = missingSystem(lesson);
+            next = next.isEmpty() && points.isEmpty() && missing.isEmpty() ? Optional.of(lesson) : next;
             text.append(String.format(Locale.ROOT, "%4d  ", lesson.number()))
                     .append(title)
                     .append(" ".repeat(widest - Wrapping.columns(title) + 2))
-                    .append(phrases.format(lesson.seconds() == 0 ? "list.takes-none" : "list.takes", lesson.seconds()))
+                    .append(
+                            missing.isPresent()
+                                    ? phrases.format("list.missing", missing.get())
+                                    : phrases.format(
+                                            lesson.seconds() == 0 ? "list.takes-none" : "list.takes", lesson.seconds()))
                     .append(
                             points.isEmpty()
                                     ? ""

@@ -2,7 +2,7 @@ package io.schism.harness.commands.nightly;
 
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
-import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.campaign.BugCatalog;
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit codes: 0 all as expected, 1 unexpected result, 2 interrupted or unknown, 64 usage "
                     + "error, 70 a bug could not be run.",
-            "An etcd bug needs the version shown by --list NAME; if it is missing, the error explains how"
+            "A bug needs the version shown by --list NAME; if it is missing, the error explains how"
                     + " to install it.",
             "For a bug that has never been reproduced, either result counts as expected.",
             "Ctrl-C stops the command and discards the current run."
@@ -91,7 +91,8 @@ public final class BugsCommand extends Subcommand {
                 if (refusal.isPresent()) {
                     err().println("schism: " + refusal.get());
                     err().flush();
-                    skipped |= bug.example().isEmpty() || !names.isEmpty(); // example plug-ins are optional
+                    skipped |=
+                            bug.requirement().plugin().isEmpty() || !names.isEmpty(); // example plug-ins are optional
                     continue;
                 }
                 out.print((reports.isEmpty() ? "" : "\n") + details(bug));
@@ -131,23 +132,15 @@ public final class BugsCommand extends Subcommand {
         if (!plugins().systemNames().contains(bug.system())) {
             return Optional.of(bug.name() + " needs " + bug.requirements());
         }
-        if (bug.etcd().isEmpty()) {
+        if (bug.requirement().versions().isEmpty()) {
             return Optional.empty();
         }
         try {
-            return refusal(bug, plugins().system("etcd").create().description().getOrDefault("version", ""));
+            return bug.unsupportedReason(
+                    plugins().system(bug.system()).create().description().getOrDefault("version", ""));
         } catch (EnvironmentException missing) {
             return Optional.of(bug.name() + ": " + missing.getMessage());
         }
-    }
-
-    public static Optional<String> refusal(KnownBug bug, String found) {
-        return bug.etcd().contains(found)
-                ? Optional.empty()
-                : Optional.of(bug.name() + " needs etcd " + String.join(" or ", bug.etcd())
-                        + " on the PATH, but found " + found + "; put the directory of "
-                        + bug.etcd().get(0) + " first on the PATH (schism fetch " + bug.system() + " "
-                        + bug.etcd().get(0) + " installs it)");
     }
 
     private static void requirePositive(String option, @Nullable Integer number) {
@@ -158,9 +151,10 @@ public final class BugsCommand extends Subcommand {
 
     private List<KnownBug> selectedBugs() {
         try {
+            BugCatalog catalog = BugCatalog.of(plugins());
             List<KnownBug> rows = names.isEmpty()
-                    ? KnownBugs.all()
-                    : names.stream().map(KnownBugs::named).toList();
+                    ? catalog.all()
+                    : names.stream().map(catalog::named).toList();
             if (workload == null) {
                 return rows;
             }

@@ -74,7 +74,7 @@ class BugReportTest {
         KnownBug bug = new KnownBug(
                 "name",
                 "software",
-                List.of(),
+                KnownBug.Requirement.SYSTEM,
                 "fault",
                 "guarantee",
                 "explanation",

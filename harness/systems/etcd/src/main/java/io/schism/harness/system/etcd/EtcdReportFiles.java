@@ -1,13 +1,10 @@
-package io.schism.harness.commands.check;
+package io.schism.harness.system.etcd;
 
-import io.schism.checkers.Checker;
-import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.BoundedGzipStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.replay.EtcdReport;
-import io.schism.harness.commands.console.UsageException;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.harness.system.ReportFormat;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,8 +26,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
  * @param path the path as given by the user
  * @param files the operation and watch files, or just the archive
  */
-record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
-    private static final String WORKLOAD = "store";
+record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Source {
+
     private static final Set<String> NAMES = Set.of("operations.json", "watch.json");
     private static final int HEADER_BYTES = 512;
     private static final int MAX_DEPTH = 4;
@@ -38,9 +35,9 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     /**
      * Returns the report at this path, or empty if there is none.
      *
-     * @throws UsageException if the path holds only part of a report, or several reports
+     * @throws IllegalArgumentException if the path holds only part of a report, or several reports
      */
-    static Optional<CheckSource> at(Path path) {
+    static Optional<ReportFormat.Source> at(Path path) {
         try {
             if (archive(path)) {
                 return Optional.of(new EtcdReportFiles(path, List.of(path)));
@@ -55,7 +52,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
             rejectPartialReport(path, files);
             return Optional.of(new EtcdReportFiles(path, files));
         } catch (IOException | UncheckedIOException e) {
-            throw new UsageException(path + " cannot be read: " + e.getMessage());
+            throw new IllegalArgumentException(path + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -87,7 +84,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
         List<String> reports =
                 files.stream().map(EtcdReportFiles::directory).distinct().toList();
         if (reports.size() > 1) {
-            throw new UsageException(path + " contains " + reports.size()
+            throw new IllegalArgumentException(path + " contains " + reports.size()
                     + " etcd robustness reports; specify one of them, such as " + reports.get(0));
         }
     }
@@ -111,13 +108,13 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
             return;
         }
         if (findReportFiles(report).size() > files.size()) {
-            throw new UsageException(
+            throw new IllegalArgumentException(
                     path + " covers only one client of an etcd robustness report; specify the whole report: " + report);
         }
     }
 
     @Override
-    public List<RecordedHistory> read() throws IOException {
+    public RecordedHistory read() throws IOException {
         EtcdReport report = new EtcdReport();
         for (Path file : files) {
             try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
@@ -131,7 +128,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
                         file + " is corrupt or truncated (" + e.getMessage() + "); copy it again");
             }
         }
-        return List.of(report.history());
+        return report.history();
     }
 
     private void unpack(InputStream in, EtcdReport report) throws IOException {
@@ -148,23 +145,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
             }
         }
         if (!found) {
-            throw new UsageException(
+            throw new IllegalArgumentException(
                     path + " contains no etcd robustness report; extract it and specify the history file");
         }
-    }
-
-    @Override
-    public Optional<Checker> defaultChecker(CheckerOptions options) {
-        CheckerChoice.rejectUnsupportedOptions(Workloads.named(WORKLOAD), options);
-        return Optional.of(EtcdReport.checker());
-    }
-
-    @Override
-    public Checker adapt(String name, Checker checker) {
-        if (!name.equals(WORKLOAD)) {
-            throw new UsageException(path + " is an etcd robustness report, which " + name
-                    + " cannot check; remove the option, or use --workload store");
-        }
-        return EtcdReport.checker();
     }
 }

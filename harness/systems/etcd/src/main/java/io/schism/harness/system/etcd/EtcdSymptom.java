@@ -1,7 +1,9 @@
-package io.schism.harness.bugs;
+package io.schism.harness.system.etcd;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Replay;
+import io.schism.harness.bugs.Symptom;
+import io.schism.harness.bugs.Violation;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
@@ -18,23 +20,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The way a known bug appears in a run. A violation {@linkplain #resembles resembles} the bug if it has the same
- * general cause. Other bugs share that cause, so each symptom also requires {@linkplain #missingEvidence evidence} of
- * the bug's specific mechanism. Symptoms read the history, the faults, the nodes' Raft roles and the checkers' evidence
- * details, never the text of a message.
- */
-enum Symptom {
+/** The symptoms of etcd's known bugs that need more evidence than a general cause. */
+enum EtcdSymptom implements Symptom {
     /** A node serves a stale read from its local state, because the run's settings enable local reads. */
     LOCAL_READ(Rule.LOCAL_READ),
-    /** A leader that has been replaced serves a read. */
-    STALE_LEADER_READ(Rule.STALE_LEADER),
+
     /** A stale leader serves a read after delayed heartbeat responses confirm its leadership. */
     LATE_READ_INDEX(Rule.STALE_LEADER),
     /** A client acts as the holder of a lock after its lease has expired. */
     EXPIRED_LOCK(Rule.LOST_LOCK),
-    /** Acknowledged writes are gone after most nodes lost unsynced data. */
-    UNSYNCED_WRITE(Rule.POWER_LOSS),
+
     /** A leader that was paused or waited for its disk revokes leases that its successor renewed. */
     STALLED_LEADER_REVOKES(Rule.LEASES_AFTER_PAUSE),
     /** A leader that was paused revokes leases that its successor renewed. */
@@ -61,44 +56,40 @@ enum Symptom {
 
     private final @Nullable Rule rule;
 
-    Symptom(@Nullable Rule rule) {
+    EtcdSymptom(@Nullable Rule rule) {
         this.rule = rule;
     }
 
-    /** Returns whether a violation is of the kind that this bug causes. */
-    boolean resembles(Violation violation) {
+    @Override
+    public boolean resembles(Violation violation) {
         return rule == null
                 ? violation.evidence().details().containsKey(Replay.LEADING_EVENTS_LACK_PREVIOUS)
                 : violation.cause(rule).isPresent();
     }
 
-    /**
-     * Returns why a violation cannot be attributed to this bug, as a clause; empty if it can.
-     *
-     * @param total how many violations the run has
-     */
-    Optional<String> missingEvidence(Violation violation, int total) {
+    @Override
+    public Optional<String> missingEvidence(Violation violation, int total) {
         if (rule == null) {
-            return resembles(violation) ? firstEvents(violation, total) : unexplained(violation);
+            return firstEvents(violation, total);
         }
-        Optional<Cause> cause = violation.cause(rule);
-        if (cause.isEmpty()) {
-            return unexplained(violation);
-        }
+        Cause cause = violation.cause(rule).orElseThrow();
         return switch (this) {
             case LATE_READ_INDEX -> lateResponses(violation);
-            case EXPIRED_LOCK -> expiredLock(violation.run(), cause.get());
+            case EXPIRED_LOCK -> expiredLock(violation.run(), cause);
             case STALLED_LEADER_REVOKES, PAUSED_LEADER_REVOKES, PARTITIONED_LEADER_REVOKES ->
-                revokedByOldLeader(violation, cause.get());
+                revokedByOldLeader(violation, cause);
             default -> Optional.empty();
         };
     }
 
-    /**
-     * Returns a predicate for the reads that this bug can make stale. Without those reads, the history must be
-     * linearizable.
-     */
-    Predicate<RecordedCall> affectedReads(RunRecord run) {
+    /** A read from a node's local state may return anything during a fault. */
+    @Override
+    public boolean allowsAnyRead() {
+        return this == LOCAL_READ;
+    }
+
+    @Override
+    public Predicate<RecordedCall> affectedReads(RunRecord run) {
         if (this == LOCAL_READ) {
             long healed = run.faults().stream()
                     .map(FaultWindow::healed)
@@ -119,23 +110,7 @@ enum Symptom {
                                             write.invocation().key(),
                                             read.invocation().key()));
         }
-        if (rule != Rule.STALE_LEADER) {
-            return read -> false;
-        }
-        return read -> {
-            String node = run.info().nodeOf(read.invocation().process());
-            long term = run.roles().stream()
-                    .filter(change -> change.node().equals(node) && change.time() <= start(read))
-                    .mapToLong(RoleChange::term)
-                    .max()
-                    .orElse(Long.MAX_VALUE);
-            return elections(run).anyMatch(election -> election.term() > term && election.since() < end(read));
-        };
-    }
-
-    private static Optional<String> unexplained(Violation violation) {
-        return Optional.of(
-                "that bug does not explain the run's " + violation.evidence().title() + " violation");
+        return rule == null ? read -> false : Symptom.causedBy(rule).affectedReads(run);
     }
 
     private static Optional<String> unless(boolean present, String missing) {
@@ -169,7 +144,7 @@ enum Symptom {
         List<RecordedCall> acquired = succeeded(run, Set.of("acquire")).toList();
         long requested = acquired.stream()
                 .filter(call -> end(call) == cause.from())
-                .mapToLong(Symptom::start)
+                .mapToLong(EtcdSymptom::start)
                 .min()
                 .orElse(cause.from());
         return unless(

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** One violation that a checker found in a run. */
-record Violation(RunRecord run, Evidence evidence) {
+public record Violation(RunRecord run, Evidence evidence) {
     /** Returns the violation's cause if the given rule explains it. Takes time linear in the history's length. */
-    Optional<Cause> cause(Cause.Rule rule) {
+    public Optional<Cause> cause(Cause.Rule rule) {
         return cause().filter(cause -> cause.rule() == rule);
     }
 
     /** Returns the violation's cause if any rule explains it. Takes time linear in the history's length. */
-    Optional<Cause> cause() {
+    public Optional<Cause> cause() {
         CheckResult alone = CheckResult.invalid("", evidence.message(), Map.of(), List.of(evidence));
         long end = run.history().operations().stream()
                 .mapToLong(Operation::time)
@@ -27,7 +27,7 @@ record Violation(RunRecord run, Evidence evidence) {
     }
 
     /** Returns when the offending response arrived, in nanoseconds since the start of the run. */
-    long time() {
+    public long time() {
         return evidence.completedAt().orElse(0);
     }
 }

@@ -1,5 +1,6 @@
-package io.schism.harness.bugs;
+package io.schism.harness.run;
 
+import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.schedule.Aliases;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Built-in fault plans ({@code --plan builtin:NAME}) for bugs that random faults rarely trigger. */
+/**
+ * Finds built-in fault plans ({@code --plan builtin:NAME}), for bugs that random faults rarely trigger. Any module or
+ * plug-in can ship one as {@code META-INF/schism/plans/NAME.jsonl}.
+ */
 public final class BugPlans {
     private static final String PREFIX = "builtin:";
 
@@ -21,13 +25,14 @@ public final class BugPlans {
      * @return empty if the value names a file
      * @throws IllegalArgumentException if there is no such built-in plan
      */
-    public static Optional<List<String>> lines(String planOption) {
+    public static Optional<List<String>> lines(Plugins plugins, String planOption) {
         String plan = Aliases.plan(planOption);
         if (!plan.startsWith(PREFIX)) {
             return Optional.empty();
         }
         String name = plan.substring(PREFIX.length());
-        try (InputStream found = BugPlans.class.getResourceAsStream(name + ".jsonl")) {
+        try (InputStream found =
+                plugins.classLoader().getResourceAsStream("META-INF/schism/plans/" + name + ".jsonl")) {
             if (found == null) {
                 throw new IllegalArgumentException("--plan " + plan
                         + " does not exist; give a faults.jsonl, or a plan that schism bugs NAME --list shows");

@@ -10,41 +10,44 @@ import java.util.stream.Collectors;
  * The conditions that identify a known bug in a failed run. Immutable.
  *
  * @param symptom what every violation of the run must show
- * @param system the name of the affected system
  * @param settings the required settings, by their names in {@code run.json}; {@code workload} is one of them
  * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
  * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix
  */
-record Signature(
-        Symptom symptom, String system, Map<String, String> settings, List<String> releases, List<String> fixed) {
+public record Signature(Symptom symptom, Map<String, String> settings, List<String> releases, List<String> fixed) {
+    public Signature {
+        settings = Map.copyOf(settings);
+        releases = List.copyOf(releases);
+        fixed = List.copyOf(fixed);
+    }
+
     /** Returns the signature of a bug that affects every version. */
-    static Signature of(Symptom symptom, String system, Map<String, String> settings) {
-        return new Signature(symptom, system, settings, List.of(), List.of());
+    public static Signature of(Symptom symptom, Map<String, String> settings) {
+        return new Signature(symptom, settings, List.of(), List.of());
     }
 
     /** Restricts the bug to the versions or release series in which it has been observed. */
-    Signature seenIn(String... versions) {
-        return new Signature(symptom, system, settings, List.of(versions), fixed);
+    public Signature seenIn(String... versions) {
+        return new Signature(symptom, settings, List.of(versions), fixed);
     }
 
     /** Restricts the bug to the versions before the given fixes, one per release series. */
-    Signature fixedIn(String... versions) {
-        return new Signature(symptom, system, settings, releases, List.of(versions));
+    public Signature fixedIn(String... versions) {
+        return new Signature(symptom, settings, releases, List.of(versions));
     }
 
-    /** Returns whether a run tested this system with these settings. */
-    boolean matchesSettings(RunInfo run) {
-        return run.system().equals(system)
-                && settings.entrySet().stream()
-                        .allMatch(setting -> setting.getValue()
-                                .equals(
-                                        setting.getKey().equals("workload")
-                                                ? run.workload()
-                                                : run.versions().get(setting.getKey())));
+    /** Returns whether a run had these settings. */
+    public boolean matchesSettings(RunInfo run) {
+        return settings.entrySet().stream()
+                .allMatch(setting -> setting.getValue()
+                        .equals(
+                                setting.getKey().equals("workload")
+                                        ? run.workload()
+                                        : run.versions().get(setting.getKey())));
     }
 
     /** Returns whether the version that a run tested is known to have the bug. */
-    boolean affects(RunInfo run) {
+    public boolean affects(RunInfo run) {
         String version = version(run);
         return (releases.isEmpty() || releases.stream().anyMatch(release -> (version + ".").startsWith(release + ".")))
                 && (fixed.isEmpty() || beforeFix(version));
@@ -65,12 +68,12 @@ record Signature(
     }
 
     /** Returns what a run tested, such as {@code ratis 3.3.0 with read=linearizable}. */
-    String describe(RunInfo run) {
+    public String describe(RunInfo run) {
         String required = settings.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return system + " " + version(run) + (required.isEmpty() ? "" : " with " + required);
+        return run.system() + " " + version(run) + (required.isEmpty() ? "" : " with " + required);
     }
 
     private static String version(RunInfo run) {

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name for {@code ./schism bugs NAME}
  * @param software the software and its version
- * @param etcd the affected etcd versions, one of which must be on the PATH; empty if there is no such requirement
+ * @param requirement what must be installed to reproduce the bug
  * @param fault a short description of the triggering fault
  * @param guarantee the violated guarantee
  * @param explanation the mechanism of the bug
- * @param upstream the upstream reports, as {@code etcd-io/etcd#15271} or URLs; empty if unreported
+ * @param upstream the upstream reports, as {@code owner/repository#123} or URLs; empty if unreported
  * @param expected the expected outcome of the reproduction
  * @param attempts the maximum number of reproduction attempts
  * @param reproduction the arguments of {@code ./schism test} that trigger the bug
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record KnownBug(
         String name,
         String software,
-        List<String> etcd,
+        Requirement requirement,
         String fault,
         String guarantee,
         String explanation,
@@ -42,10 +42,37 @@ public record KnownBug(
         if (attempts < 1) {
             throw new IllegalArgumentException("attempts (" + attempts + ") of " + name + " must be at least 1");
         }
-        etcd = List.copyOf(etcd);
+
         upstream = List.copyOf(upstream);
         reproduction = List.copyOf(reproduction);
         control = List.copyOf(control);
+    }
+
+    /**
+     * What must be installed to reproduce a bug.
+     *
+     * @param description the required software; empty to derive it from the versions and the command lines
+     * @param versions the affected versions, one of which the system's default binary must have; empty for any
+     * @param hint how to install the first of these versions
+     * @param plugin the value of {@code --plugin} that provides the system; empty if it is installed with Schism
+     */
+    public record Requirement(String description, List<String> versions, String hint, Optional<String> plugin) {
+        /** Requires only the system, and the binaries that the command lines name. */
+        public static final Requirement SYSTEM = described("");
+
+        public Requirement {
+            versions = List.copyOf(versions);
+        }
+
+        /** Returns a requirement that is only described, because it needs no check. */
+        public static Requirement described(String description) {
+            return new Requirement(description, List.of(), "", Optional.empty());
+        }
+
+        /** Requires that the system's default binary has one of these versions. */
+        public static Requirement defaultBinary(String hint, String... versions) {
+            return new Requirement("", List.of(versions), hint, Optional.empty());
+        }
     }
 
     /** The expected outcome of the reproduction attempts. */
@@ -109,7 +136,7 @@ public record KnownBug(
         return new KnownBug(
                 name,
                 software,
-                etcd,
+                requirement,
                 fault,
                 guarantee,
                 explanation,
@@ -135,39 +162,45 @@ public record KnownBug(
 
     /** Returns the value of {@code --system}. */
     public String system() {
-        return argument(reproduction, "--system").orElse("ratis");
-    }
-
-    /** Returns the directory of the example plug-in that provides the system; empty for built-in systems. */
-    public Optional<String> example() {
-        return Optional.ofNullable(KnownBugs.EXAMPLES.get(system()));
+        return argument(reproduction, "--system")
+                .orElseThrow(() -> new IllegalStateException("the reproduction of " + name + " has no --system"));
     }
 
     /** Returns the command line for a run with these arguments. */
     public String command(List<String> arguments) {
         return CommandLine.schism(List.of())
-                + example()
-                        .map(directory -> "--plugin " + directory + "/target ")
-                        .orElse("") + "test "
+                + requirement.plugin().map(path -> "--plugin " + path + " ").orElse("") + "test "
                 + String.join(" ", arguments);
     }
 
     /** Describes the software required to reproduce the bug. */
     public String requirements() {
-        if (example().isPresent()) {
-            return "an example plugin: build it as described in %s/README.md, then run schism --plugin %s/target bugs %s"
-                    .formatted(example().get(), example().get(), name);
+        if (!requirement.description().isEmpty()) {
+            return requirement.description();
         }
-        if (!system().equals("etcd")) {
-            return "Apache Ratis, bundled with Schism";
-        }
+        List<String> versions = requirement.versions();
         Optional<String> binary = argument(reproduction, "--binary");
-        return binary.map(version -> "etcd " + version)
-                        .orElse(etcd.isEmpty() ? "any etcd" : "etcd " + String.join(" or ", etcd))
+        return binary.map(version -> system() + " " + version)
+                        .orElse(versions.isEmpty() ? "any " + system() : system() + " " + String.join(" or ", versions))
                 + argument(control, "--binary")
                         .filter(version -> !binary.equals(Optional.of(version)))
-                        .map(version -> ", and etcd " + version + " for the control run")
+                        .map(version -> ", and " + system() + " " + version + " for the control run")
                         .orElse("");
+    }
+
+    /** Returns a one-line reason and hint if the default binary, which has this version, cannot reproduce the bug. */
+    public Optional<String> unsupportedReason(String version) {
+        List<String> versions = requirement.versions();
+        return versions.isEmpty() || versions.contains(version)
+                ? Optional.empty()
+                : Optional.of(name + " needs " + system() + " " + String.join(" or ", versions)
+                        + " on the PATH, but found " + version + "; put the directory of " + versions.get(0)
+                        + " first on the PATH (" + requirement.hint() + ")");
+    }
+
+    /** Returns how to identify the bug in a failed run; empty if it has no signature. */
+    Optional<KnownBugs.Recognizable> recognizable() {
+        return Optional.ofNullable(signature).map(known -> new KnownBugs.Recognizable(name, known, workaround()));
     }
 
     private static Optional<String> argument(List<String> arguments, String option) {
@@ -176,7 +209,7 @@ public record KnownBug(
     }
 
     /** Describes a workaround, derived from the options in which the control run differs from the reproduction. */
-    String workaround() {
+    private String workaround() {
         String addedOptions = difference(control, reproduction);
         return addedOptions.isEmpty() ? "leave out " + difference(reproduction, control) : "run with " + addedOptions;
     }
@@ -193,13 +226,13 @@ public record KnownBug(
         return String.join(" ", options);
     }
 
-    /** Starts building an entry of {@link KnownBugs}. */
-    static Builder entry(String name, String software, String fault) {
+    /** Starts building a bug; the parameters are those of the record. */
+    public static Builder entry(String name, String software, String fault) {
         return new Builder(name, software, fault);
     }
 
     /** Builds a known bug. Finish with {@link #reproduced} or {@link #suspected}. */
-    static final class Builder {
+    public static final class Builder {
         /** The accepted probability that all attempts miss the bug by chance. */
         private static final double MISS_PROBABILITY = 0.01;
 
@@ -208,7 +241,7 @@ public record KnownBug(
         private final String name;
         private final String software;
         private final String fault;
-        private List<String> etcd = List.of();
+        private Requirement requirement = Requirement.SYSTEM;
         private String guarantee = "";
         private String explanation = "";
         private List<String> upstream = List.of();
@@ -222,46 +255,51 @@ public record KnownBug(
             this.fault = fault;
         }
 
-        /** Requires one of these etcd versions. */
-        Builder requiresEtcd(String... versions) {
-            etcd = List.of(versions);
+        /** Sets what must be installed. */
+        public Builder requires(Requirement installed) {
+            requirement = installed;
             return this;
         }
 
-        Builder breaks(String violatedGuarantee, String mechanism) {
+        /** Sets the violated guarantee and the mechanism of the bug, without a final period. */
+        public Builder breaks(String violatedGuarantee, String mechanism) {
             guarantee = violatedGuarantee;
             explanation = mechanism;
             return this;
         }
 
-        Builder reported(String... reports) {
+        /** Sets the upstream reports. */
+        public Builder reported(String... reports) {
             upstream = List.of(reports);
             return this;
         }
 
-        Builder recognizedBy(Signature conditions) {
+        /** Lets failed runs that meet these conditions be labeled with the bug. */
+        public Builder recognizedBy(Signature conditions) {
             signature = conditions;
             return this;
         }
 
-        Builder reproduction(String arguments) {
+        /** Sets the arguments that trigger the bug: options and their values, separated by single spaces. */
+        public Builder reproduction(String arguments) {
             reproduction = List.of(arguments.split(" "));
             return this;
         }
 
-        Builder control(String arguments) {
+        /** Sets the arguments of the control run, in the form of {@link #reproduction}. */
+        public Builder control(String arguments) {
             control = List.of(arguments.split(" "));
             return this;
         }
 
         /** Builds a reproduced bug, and derives the number of attempts from the measurement. */
-        KnownBug reproduced(int reproductions, int runs, int seconds) {
+        public KnownBug reproduced(int reproductions, int runs, int seconds) {
             return build(
                     Expected.REPRODUCED, attempts(reproductions, runs), new Measured(runs, reproductions, seconds));
         }
 
         /** Builds a suspected bug that none of {@code runs} runs reproduced. */
-        KnownBug suspected(int runs) {
+        public KnownBug suspected(int runs) {
             return build(Expected.SUSPECTED, 1, new Measured(runs, 0, 0));
         }
 
@@ -269,7 +307,7 @@ public record KnownBug(
             return new KnownBug(
                     name,
                     software,
-                    etcd,
+                    requirement,
                     fault,
                     guarantee,
                     explanation,

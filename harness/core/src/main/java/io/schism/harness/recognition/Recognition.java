@@ -1,4 +1,4 @@
-package io.schism.harness.bugs;
+package io.schism.harness.recognition;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
@@ -12,6 +12,10 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
+import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.bugs.Signature;
+import io.schism.harness.bugs.Symptom;
+import io.schism.harness.bugs.Violation;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -58,25 +62,30 @@ public final class Recognition {
     /**
      * Returns the known bug that a run shows or resembles; empty if there is none or the run is not invalid.
      *
+     * @param bugs the known bugs of the run's system
      * @param checkers the checkers of the workload, which are run again to get the violations that they did not list
      * @param budget limits the search; if it runs out, the label is not confirmed
      */
-    public static Optional<BugLabel> label(RunRecord run, List<Checker> checkers, Budget budget) {
-        return label(run, HistoryArchive.of(run.history()), checkers, budget);
+    public static Optional<BugLabel> label(RunRecord run, KnownBugs bugs, List<Checker> checkers, Budget budget) {
+        return label(run, HistoryArchive.of(run.history()), bugs, checkers, budget);
     }
 
     /**
-     * Returns the label like {@link #label(RunRecord, List, Budget)}, for a run whose record may be an excerpt.
+     * Returns the label like {@link #label(RunRecord, KnownBugs, List, Budget)}, for a run whose record may be an excerpt.
      *
      * @param archive the whole history
      */
     public static Optional<BugLabel> label(
-            RunRecord run, HistoryArchive archive, List<Checker> checkers, Budget budget) {
+            RunRecord run, HistoryArchive archive, KnownBugs bugs, List<Checker> checkers, Budget budget) {
+        CheckResult result = run.result();
+        if (result == null || result.verdict() != Verdict.INVALID) {
+            return Optional.empty();
+        }
         Recognition recognition = new Recognition(run, archive, checkers, budget);
         Optional<BugLabel> resembled = Optional.empty();
-        for (KnownBugs.Recognizable bug : KnownBugs.recognizable()) {
+        for (KnownBugs.Recognizable bug : bugs.recognizableBugs()) {
             Optional<BugLabel> label =
-                    bug.signature().matchesSettings(run.info()) ? recognition.match(bug) : Optional.empty();
+                    bug.signature().matchesSettings(run.info()) ? recognition.match(bug, result) : Optional.empty();
             if (label.filter(BugLabel::confirmed).isPresent()) {
                 return label;
             }
@@ -127,16 +136,9 @@ public final class Recognition {
         }
     }
 
-    private Optional<BugLabel> match(KnownBugs.Recognizable bug) {
+    private Optional<BugLabel> match(KnownBugs.Recognizable bug, CheckResult result) {
         Signature signature = bug.signature();
-        CheckResult result = run.result();
-        if (result == null || result.verdict() != Verdict.INVALID) {
-            return Optional.empty();
-        }
-        // A read from a node's local state may return anything during a fault, so for that symptom the reported
-        // violation need not have a recognizable cause.
-        if (signature.symptom() != Symptom.LOCAL_READ
-                && violations(run, result).noneMatch(signature.symptom()::resembles)) {
+        if (!signature.symptom().allowsAnyRead() && violations(run, result).noneMatch(signature.symptom()::resembles)) {
             return Optional.empty();
         }
         Optional<String> missing;
@@ -171,7 +173,10 @@ public final class Recognition {
         }
         for (Violation violation : violations) {
             meter.checkTime();
-            Optional<String> missing = symptom.missingEvidence(violation, violations.size());
+            Optional<String> missing = symptom.resembles(violation)
+                    ? symptom.missingEvidence(violation, violations.size())
+                    : Optional.of("that bug does not explain the run's "
+                            + violation.evidence().title() + " violation");
             if (missing.isPresent()) {
                 return missing;
             }
@@ -210,7 +215,7 @@ public final class Recognition {
      * the bug can make stale.
      */
     private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part) {
-        Optional<String> missing = symptom == Symptom.LOCAL_READ ? Optional.empty() : missingInEach(symptom, part);
+        Optional<String> missing = symptom.allowsAnyRead() ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {
             return missing;
         }
@@ -229,7 +234,7 @@ public final class Recognition {
         others.sort(Comparator.comparingLong(Operation::index));
         boolean readsRemain =
                 others.stream().anyMatch(each -> each.f().equals("read") && each.type() == Operation.Type.OK);
-        if (symptom == Symptom.LOCAL_READ
+        if (symptom.allowsAnyRead()
                 && !readsRemain
                 && missingInEach(symptom, part).isPresent()) {
             return Optional.of("no read after the faults shows that the writes survived");

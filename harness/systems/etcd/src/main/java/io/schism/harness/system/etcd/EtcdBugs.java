@@ -1,17 +1,21 @@
-package io.schism.harness.bugs;
+package io.schism.harness.system.etcd;
 
 import static io.schism.harness.bugs.KnownBug.entry;
 
-import java.util.ArrayList;
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBug.Requirement;
+import io.schism.harness.bugs.KnownBugs.Recognizable;
+import io.schism.harness.bugs.Signature;
+import io.schism.harness.bugs.Symptom;
+import io.schism.results.cluster.Cause;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
- * The catalog of known bugs, each reproduced by one command. Rates and times were measured on two shared cores and will
- * differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again.
+ * The known bugs of etcd and of its clients. Rates and times were measured on two shared cores and
+ * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again.
  */
-public final class KnownBugs {
+final class EtcdBugs {
     private static final String ETCD = "--system etcd --nodes 3 ";
     private static final String LEADER_FAULTS =
             "--faults partition@leader,pause@leader --fault-interval 3s --time-limit 20s";
@@ -19,10 +23,6 @@ public final class KnownBugs {
             "--faults pause@follower --intensity low --fault-interval 4s --time-limit 15s";
     private static final String KILLS = "--faults restart@one --fault-interval 1s --call-timeout 5s --time-limit 14s";
     private static final String POWER = "--workload set --plan builtin:power-failure --time-limit 16s";
-    private static final String SLOW_SYNC =
-            "--workload set --concurrency 1 --plan builtin:power-failure-while-syncing --time-limit 6s";
-    private static final String LEASE_FAULTS = "--faults pause@leader,partition@leader,clock:bump,clock:strobe"
-            + " --targets leader --fault-interval 2s --time-limit 15s";
     private static final String JETCD = "--system etcd --set client=jetcd-0.8.2";
     private static final String LOST_RESPONSE = """
             If the connection breaks after a transaction commits but before its response arrives, the client retries \
@@ -34,72 +34,35 @@ public final class KnownBugs {
             ETCD + "--workload store --plan builtin:snapshot-catch-up --time-limit 32s --set snapshot-threshold=100";
     private static final String LATE_LEADER = ETCD + "--rate 400 --concurrency 30n"
             + " --call-timeout 8s --time-limit 24s --plan builtin:delay-then-drop-outbound";
-
     private static final String STORE = ETCD + "--workload store --faults none --time-limit 8s";
     private static final String FUTURE_WATCH = CATCH_UP + " --set known-bugs=20221";
     private static final String SLOW_LEADER =
             ETCD + "--workload store --plan builtin:slow-leader --time-limit 25s --set known-bugs=15247";
-
     private static final String WITHOUT_FAST_RENEWAL = " --set flag=--feature-gates=FastLeaseKeepAlive=false";
     private static final String PARTITIONED_LEADER = ETCD + "--binary 3.7 --workload lease --faults partition@leader"
             + " --fault-interval 8s --time-limit 40s" + WITHOUT_FAST_RENEWAL;
-
     private static final String PAUSED = ETCD + "--binary 3.7 --workload lease --fault-interval 5s --time-limit 40s"
             + WITHOUT_FAST_RENEWAL + " --faults pause@";
-
     private static final String LATE_STATE =
             ETCD + "--binary 3.7 --workload lease --call-timeout 3s" + " --plan builtin:slow-db-fsync --time-limit 34s";
 
-    private static final String LEADER_DROP_INBOUND = "one-way, then full partition of the leader";
-    private static final String DELAYED_RESPONSES = "--system ratis --nodes 3 --rate 300 --concurrency 20n"
-            + " --time-limit 23s --plan builtin:drop-inbound-then-partition-leader";
-
-    private static final String SLOW_LOG = "--system ratis --nodes 5 --set read=logged --set heartbeat=200ms"
-            + " --set election-timeout=1500ms --rate 6 --concurrency 8n --time-limit 45s"
-            + " --plan builtin:slow-fsync-then-partition-leader";
-
-    private static final String JRAFT =
-            "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
-
-    /** The directories of the example plug-ins that provide systems, by system name. */
-    static final Map<String, String> EXAMPLES = Map.of("jraft-store", "docs/examples/sofajraft");
-
-    private static final List<KnownBug> ALL = List.of(
+    static final List<KnownBug> ALL = List.of(
             entry("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("linearizable reads", "A partitioned member serves stale reads from its local state")
                     .reported("https://jepsen.io/analyses/etcd-3.4.3")
-                    .recognizedBy(Signature.of(Symptom.LOCAL_READ, "etcd", Map.of("read", "serializable")))
+                    .recognizedBy(Signature.of(EtcdSymptom.LOCAL_READ, Map.of("read", "serializable")))
                     .reproduction(ETCD + "--set read=serializable " + LEADER_FAULTS)
                     .control(ETCD + LEADER_FAULTS)
                     .reproduced(3, 3, 30),
-            entry("ratis-default-reads", "Apache Ratis 3.3.0, default reads", LEADER_DROP_INBOUND)
-                    .breaks("linearizable reads", "A stale leader serves stale reads from its local state")
-                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "default"))
-                            .seenIn("3.3.0"))
-                    .reproduction(DELAYED_RESPONSES + " --set read=default")
-                    .control(DELAYED_RESPONSES + " --set read=logged")
-                    .reproduced(2, 2, 39),
-            entry("ratis-linearizable-reads", "Apache Ratis 3.3.0, linearizable reads", LEADER_DROP_INBOUND)
-                    .breaks("linearizable reads", """
-                            Reads at the same commit index share one round of heartbeats (ReadIndexHeartbeats), and \
-                            the commit index of a partitioned leader does not advance. Delayed responses to earlier \
-                            heartbeats therefore confirm a new read, although another leader already accepts writes. \
-                            Once an index has been confirmed, later reads at that index skip the heartbeats (since \
-                            RATIS-1643). The control run appends a log entry before each read""")
-                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "linearizable"))
-                            .seenIn("3.3.0"))
-                    .reproduction(DELAYED_RESPONSES)
-                    .control(DELAYED_RESPONSES + " --set read=logged")
-                    .reproduced(4, 5, 35),
             entry("etcd-lock-unfenced", "etcd 3.4.23, lease-based locks", "pause")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("mutual exclusion", """
                             A client keeps acting as the lock holder after its lease has expired. The clients of this \
                             workload pause by themselves, so no cluster fault is required. Checking the lock before \
                             each write does not help (workload lock-checked)""")
                     .reported("etcd-io/etcd#11457")
-                    .recognizedBy(Signature.of(Symptom.EXPIRED_LOCK, "etcd", Map.of("workload", "lock")))
+                    .recognizedBy(Signature.of(EtcdSymptom.EXPIRED_LOCK, Map.of("workload", "lock")))
                     .reproduction(ETCD + "--workload lock " + PAUSED_FOLLOWERS)
                     .control(ETCD + "--workload lock-fenced " + PAUSED_FOLLOWERS)
                     .reproduced(5, 5, 34),
@@ -111,7 +74,7 @@ public final class KnownBugs {
                     .control(ETCD + "--workload bank --faults none --time-limit 5s")
                     .reproduced(50, 50, 6),
             entry("jetcd-append", "jetcd 0.8.2 with default retries, etcd 3.4.23", "kill -9")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks(
                             "strict serializability",
                             LOST_RESPONSE
@@ -121,7 +84,7 @@ public final class KnownBugs {
                     .control(JETCD + "-without-retries --workload append " + KILLS)
                     .reproduced(3, 5, 26),
             entry("jetcd-wr", "jetcd 0.8.2 with default retries, etcd 3.4.23", "kill -9")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("strict serializability", LOST_RESPONSE + """
                             . This causes lost updates and circular information flow (G1c). Most runs miss the bug, \
                             because the node must crash in the few milliseconds between the commit and the response""")
@@ -130,7 +93,7 @@ public final class KnownBugs {
                     .control(JETCD + "-without-retries --workload wr " + KILLS)
                     .reproduced(2, 5, 24),
             entry("etcd-watch-back-in-time", "etcd 3.4.23, snapshot every 100 entries", "partition of 24 s")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("watch events are ordered by revision", """
                             A member that rejoins the cluster and receives a snapshot delivers old events to its \
                             watchers again. Fixed in 3.4.25 and 3.5.8""")
@@ -139,19 +102,19 @@ public final class KnownBugs {
                     .control(CATCH_UP + " --binary 3.5.8+")
                     .reproduced(3, 3, 39),
             entry("etcd-stale-linearizable-reads", "etcd 3.4.23 and 3.5.16", "delay to the leader, then partition")
-                    .requiresEtcd("3.4.23", "3.5.16")
+                    .requires(onPath("3.4.23", "3.5.16"))
                     .breaks("linearizable reads", """
                             A member retries a ReadIndex request with the same request ID, so a delayed response to \
                             the first attempt confirms reads that started after a new leader was elected. Fixed in \
                             3.4.42, 3.5.28 and 3.6.9""")
                     .reported("etcd-io/etcd#20418")
-                    .recognizedBy(Signature.of(Symptom.LATE_READ_INDEX, "etcd", Map.of("read", "linearizable"))
+                    .recognizedBy(Signature.of(EtcdSymptom.LATE_READ_INDEX, Map.of("read", "linearizable"))
                             .fixedIn("3.4.42", "3.5.28", "3.6.9"))
                     .reproduction(LATE_LEADER)
                     .control(LATE_LEADER + " --binary 3.5.28+")
                     .reproduced(3, 5, 41),
             entry("etcd-progress", "etcd 3.4.23, watch progress notifications", "none")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("a progress notification follows all earlier events", """
                             The response to a progress request overtakes events that have not been delivered yet. \
                             Fixed in 3.4.25 and 3.5.8""")
@@ -160,7 +123,7 @@ public final class KnownBugs {
                     .control(STORE + " --set known-bugs=15220 --binary 3.5.8+")
                     .reproduced(12, 13, 12),
             entry("etcd-compacted-deletion", "etcd 3.4.23, compaction at a tombstone", "none")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("a watch from the compacted revision delivers every event", """
                             Compaction also removes a tombstone at the compacted revision, so a watch that starts at \
                             that revision misses the DELETE event. Fixed in 3.4.34 and 3.5.16""")
@@ -196,13 +159,13 @@ public final class KnownBugs {
                     .control(FUTURE_WATCH + " --binary 3.5.22+")
                     .reproduced(3, 5, 31),
             entry("etcd-renewed-leases", "etcd 3.4.23, leases", "slow fsync on the leader")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("a lease does not expire while it is kept alive", """
                             A leader that is blocked on fsync does not notice that a new leader was elected. \
                             Keep-alives now go to the new leader, so the leases expire on the old leader, which \
                             revokes them. Fixed in 3.4.31 and 3.5.13""")
                     .reported("etcd-io/etcd#15247", "etcd-io/etcd#12528")
-                    .recognizedBy(Signature.of(Symptom.STALLED_LEADER_REVOKES, "etcd", Map.of())
+                    .recognizedBy(Signature.of(EtcdSymptom.STALLED_LEADER_REVOKES, Map.of())
                             .fixedIn("3.4.31", "3.5.13"))
                     .reproduction(SLOW_LEADER)
                     .control(SLOW_LEADER + " --binary 3.5.13+")
@@ -213,7 +176,7 @@ public final class KnownBugs {
                             them alive. After the partition heals, the old leader is a follower and forwards the \
                             remaining revocations to the new leader. The control run uses a shorter election timeout, \
                             so the old leader steps down before any lease expires""")
-                    .recognizedBy(Signature.of(Symptom.PARTITIONED_LEADER_REVOKES, "etcd", Map.of())
+                    .recognizedBy(Signature.of(EtcdSymptom.PARTITIONED_LEADER_REVOKES, Map.of())
                             .seenIn("3.5", "3.6", "3.7"))
                     .reproduction(PARTITIONED_LEADER)
                     .control(PARTITIONED_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
@@ -222,7 +185,7 @@ public final class KnownBugs {
                     .breaks("a lease does not expire while it is kept alive", """
                             A leader that resumes after a pause considers its leases expired and revokes them, \
                             although the new leader kept them alive. The control run pauses followers instead""")
-                    .recognizedBy(Signature.of(Symptom.PAUSED_LEADER_REVOKES, "etcd", Map.of())
+                    .recognizedBy(Signature.of(EtcdSymptom.PAUSED_LEADER_REVOKES, Map.of())
                             .seenIn("3.5", "3.6", "3.7"))
                     .reproduction(PAUSED + "leader")
                     .control(PAUSED + "follower")
@@ -239,107 +202,26 @@ public final class KnownBugs {
                     .control(LATE_STATE + WITHOUT_FAST_RENEWAL)
                     .reproduced(6, 10, 42),
             entry("etcd-unsafe-no-fsync", "etcd 3.4.23, --unsafe-no-fsync", "power failure of all nodes")
-                    .requiresEtcd("3.4.23")
+                    .requires(onPath("3.4.23"))
                     .breaks("durability", "Writes are acknowledged without fsync, so a power failure loses them")
-                    .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "etcd", Map.of("unsafe-no-fsync", "on")))
+                    .recognizedBy(
+                            Signature.of(Symptom.causedBy(Cause.Rule.POWER_LOSS), Map.of("unsafe-no-fsync", "on")))
                     .reproduction(ETCD + "--set unsafe-no-fsync=on " + POWER)
                     .control(ETCD + POWER)
-                    .reproduced(2, 2, 27),
-            entry("ratis-unsafe-flush", "Apache Ratis 3.3.0, unsafe flush", "power failure of all nodes")
-                    .breaks("durability", """
-                            Writes are acknowledged before their fsync, so a power failure in between loses them. The \
-                            window is short, so the fault plan widens it by slowing down fsync""")
-                    .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "ratis", Map.of("flush", "unsafe"))
-                            .seenIn("3.3.0"))
-                    .reproduction("--system ratis --nodes 3 --set flush=unsafe " + SLOW_SYNC)
-                    .control("--system ratis --nodes 3 " + SLOW_SYNC)
-                    .reproduced(9, 12, 14),
-            entry("ratis-composed-appends", "Apache Ratis 3.3.0, composed appends (default)", "slow fsync, partition")
-                    .breaks("replica consistency", """
-                            A follower identifies the entries that it is still writing by log index alone \
-                            (NavigableIndices.alreadyExists). When a new leader sends a different entry for the same \
-                            index, the follower treats it as a duplicate: it acknowledges the new entry without \
-                            writing it, and commits the old entry instead""")
-                    .reproduction(SLOW_LOG + " --set append=composed")
-                    .control(SLOW_LOG)
-                    .reproduced(3, 3, 87),
-            entry("jraft-reads-while-replacing", "SOFAJRaft 1.4.1, default reads", "partition, member replacement")
-                    .breaks("linearizable reads", """
-                            While a member is replaced in a single configuration change, the leader confirms its \
-                            leadership with the new configuration only. Two members of the old configuration may \
-                            already have elected another leader. The control run does not change the membership""")
-                    .reproduction(JRAFT + "replace-during-partition")
-                    .control(JRAFT + "partition-new-leader")
-                    .reproduced(4, 5, 26),
-            entry("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
-                    .breaks("linearizable lease reads", """
-                            A follower that has just restarted does not know the current leader and grants its vote \
-                            immediately, so a new leader is elected before the old leader's lease expires""")
-                    .reproduction(JRAFT + "quick-restart --set read=lease")
-                    .control(JRAFT + "quick-restart")
-                    .reproduced(2, 5, 27),
-            entry("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, clock skew")
-                    .breaks("linearizable lease reads", """
-                            No run has violated this guarantee so far. Ratis measures the lease on the monotonic \
-                            clock, starting when it sent the heartbeats that a majority acknowledged, so neither a \
-                            pause nor a wall-clock jump extends it. It also gives up the lease before it transfers \
-                            leadership. One gap remains: a follower that still receives heartbeats votes for a \
-                            candidate with a higher term (VoteContext skips that check), but only if the candidate's \
-                            log is up to date""")
-                    .reproduction("--system ratis --set read=lease " + LEASE_FAULTS)
-                    .control("--system ratis --set read=logged " + LEASE_FAULTS)
-                    .suspected(4));
+                    .reproduced(2, 2, 27));
 
     /**
      * An etcd race that omits prev_kv from a new watch's first events. It is too rare for {@code schism bugs} to
      * reproduce, but occurs in long runs.
      */
-    private static final Recognizable MISSING_PREV_KV = new Recognizable(
+    static final Recognizable MISSING_PREV_KV = new Recognizable(
             "etcd-first-event-lacks-previous-value",
-            Signature.of(Symptom.FIRST_EVENTS_LACK_PREV_KV, "etcd", Map.of()).seenIn("3.5", "3.6", "3.7"),
+            Signature.of(EtcdSymptom.FIRST_EVENTS_LACK_PREV_KV, Map.of()).seenIn("3.5", "3.6", "3.7"),
             "read the previous value with a get when an event has no prev_kv");
 
-    /** A bug that a failed run can be labeled with. */
-    record Recognizable(String id, Signature signature, String workaround) {}
+    private EtcdBugs() {}
 
-    private KnownBugs() {}
-
-    static List<Recognizable> recognizable() {
-        List<Recognizable> bugs = new ArrayList<>();
-        for (KnownBug bug : ALL) {
-            Signature signature = bug.signature();
-            if (signature != null) {
-                bugs.add(new Recognizable(bug.name(), signature, bug.workaround()));
-            }
-        }
-        bugs.add(MISSING_PREV_KV);
-        return bugs;
-    }
-
-    /**
-     * Validates and returns a bug name from the {@code accept} list of a campaign.
-     *
-     * @throws IllegalArgumentException if there is no such bug; the message lists the names
-     */
-    public static String requireKnown(String name) {
-        return name.equals(MISSING_PREV_KV.id()) ? name : named(name).name();
-    }
-
-    /** Returns all bugs in listing order. */
-    public static List<KnownBug> all() {
-        return ALL;
-    }
-
-    /**
-     * Returns the bug with this name.
-     *
-     * @throws IllegalArgumentException if there is no such bug; the message lists the names
-     */
-    public static KnownBug named(String name) {
-        return ALL.stream()
-                .filter(bug -> bug.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no bug " + name + "; choose one of "
-                        + ALL.stream().map(KnownBug::name).collect(Collectors.joining(", "))));
+    private static Requirement onPath(String... versions) {
+        return Requirement.defaultBinary("schism fetch etcd " + versions[0] + " installs it", versions);
     }
 }

@@ -1,0 +1,57 @@
+package io.schism.harness.bugs;
+
+import io.schism.harness.system.DatabaseProvider;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A {@link DatabaseProvider} whose system has known bugs. {@code schism bugs} lists and reproduces them, a failed run
+ * is labeled with the bug that it shows, and a campaign can accept them.
+ *
+ * <p>A reproduction can use {@code --plan builtin:NAME}, which reads the resource
+ * {@code META-INF/schism/plans/NAME.jsonl} from any module or plug-in.
+ */
+@FunctionalInterface
+public interface KnownBugs {
+    /** Returns the bugs that one command reproduces, in listing order. Their names must be unique among all systems. */
+    List<KnownBug> knownBugs();
+
+    /**
+     * Returns the bugs with which a failed run can be labeled; by default, the {@link #knownBugs} that have a
+     * signature. Override this method to add bugs that are too rare to reproduce.
+     */
+    default List<Recognizable> recognizableBugs() {
+        return knownBugs().stream().flatMap(bug -> bug.recognizable().stream()).toList();
+    }
+
+    /** Returns the run with which a campaign verifies that it can detect a bug. Empty by default. */
+    default Optional<Canary> canary() {
+        return Optional.empty();
+    }
+
+    /**
+     * A bug that can be identified in a failed run.
+     *
+     * @param id the name of the bug
+     * @param workaround how to avoid the bug, as a clause such as {@code run with --set read=logged}
+     */
+    record Recognizable(String id, Signature signature, String workaround) {}
+
+    /**
+     * A short run that serves stale reads, and so must be invalid. It must need no installed program.
+     *
+     * @param description the system and the setting that causes the stale reads
+     * @param workload the workload that the arguments select
+     * @param arguments the arguments of {@code schism test}
+     */
+    record Canary(String description, String workload, List<String> arguments) {
+        public Canary {
+            arguments = List.copyOf(arguments);
+        }
+    }
+
+    /** Returns the provider's implementation, or one without bugs. */
+    static KnownBugs of(DatabaseProvider provider) {
+        return provider instanceof KnownBugs bugs ? bugs : List::of;
+    }
+}

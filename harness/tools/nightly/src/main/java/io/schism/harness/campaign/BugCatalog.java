@@ -1,0 +1,66 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.plugin.Plugins;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The known bugs of all systems. Immutable. */
+public final class BugCatalog {
+    private final List<KnownBugs> systems;
+
+    private BugCatalog(List<KnownBugs> systems) {
+        this.systems = systems;
+    }
+
+    /** Returns the catalog of the systems in a registry, followed by those of the example plug-ins. */
+    public static BugCatalog of(Plugins plugins) {
+        KnownBugs examples = () -> ExampleBugs.ALL;
+        return new BugCatalog(Stream.concat(plugins.systems().stream().map(KnownBugs::of), Stream.of(examples))
+                .toList());
+    }
+
+    /** Returns the bugs that can be reproduced, in listing order. */
+    public List<KnownBug> all() {
+        return systems.stream().flatMap(system -> system.knownBugs().stream()).toList();
+    }
+
+    /** Returns the bugs with which a failed run can be labeled. */
+    public List<KnownBugs.Recognizable> recognizable() {
+        return systems.stream()
+                .flatMap(system -> system.recognizableBugs().stream())
+                .toList();
+    }
+
+    /**
+     * Returns the bug with this name.
+     *
+     * @throws IllegalArgumentException if there is no such bug; the message lists the names
+     */
+    public KnownBug named(String name) {
+        return all().stream()
+                .filter(bug -> bug.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no bug " + name + "; choose one of "
+                        + all().stream().map(KnownBug::name).collect(Collectors.joining(", "))));
+    }
+
+    /**
+     * Validates and returns a bug name from the {@code accept} list of a campaign.
+     *
+     * @throws IllegalArgumentException if there is no such bug; the message lists the names
+     */
+    public String requireKnown(String name) {
+        return recognizable().stream().anyMatch(bug -> bug.id().equals(name))
+                ? name
+                : named(name).name();
+    }
+
+    /** Returns the canary of the first system that has one. */
+    Optional<KnownBugs.Canary> canary() {
+        return systems.stream().flatMap(system -> system.canary().stream()).findFirst();
+    }
+}
