@@ -2,12 +2,15 @@ package io.schism.checkers.replica;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Restores;
 import io.schism.checkers.replica.Observation.Status;
 import java.util.ArrayList;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * reports only state hashes, only those are checked. Observations are never compared across a snapshot restore, and
  * those made during a restore are ignored. Runs in one pass and ignores the budget.
  */
-public final class ReplicaConsistency implements Checker {
+public final class ReplicaConsistency implements IncrementalChecker {
     /** The name of this checker. */
     public static final String NAME = "replica-consistency";
 
@@ -49,6 +52,36 @@ public final class ReplicaConsistency implements Checker {
     @Override
     public String name() {
         return NAME;
+    }
+
+    /** Keeps only the nemesis operations and the time of the last operation, at which unhealed faults end. */
+    @Override
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new IncrementalCheck() {
+            private final List<Operation> nemesis = new ArrayList<>();
+            private long size;
+            private long end;
+
+            @Override
+            public void accept(Operation operation) {
+                size = operation.index() + 1;
+                end = Math.max(end, operation.time());
+                if (!operation.ofClient()) {
+                    nemesis.add(operation);
+                }
+            }
+
+            @Override
+            public boolean violated() {
+                return false; // a later fault can explain an observation
+            }
+
+            @Override
+            public CheckResult finish() {
+                nemesis.add(new Operation(size, end, Operation.NEMESIS, Operation.Type.INFO, "end", null, null, null));
+                return check(History.of(nemesis), budget);
+            }
+        };
     }
 
     @Override

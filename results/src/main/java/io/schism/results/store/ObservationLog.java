@@ -3,6 +3,7 @@ package io.schism.results.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +20,17 @@ public final class ObservationLog {
      * @throws MalformedHistoryException if any other line is malformed; the message names the file and line
      */
     public static List<Observation> read(Path file) throws IOException {
-        List<String> lines = Files.readAllLines(file);
         List<Observation> observations = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i++) {
-            try {
-                observations.add(Json.readStrict(lines.get(i), Observation.class));
-            } catch (JsonProcessingException e) {
-                if (i == lines.size() - 1) {
-                    break;
+        try (BufferedReader reader = Files.newBufferedReader(file)) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                try {
+                    observations.add(Json.readStrict(line, Observation.class));
+                } catch (JsonProcessingException e) {
+                    if (reader.readLine() != null) {
+                        throw new MalformedHistoryException(
+                                file + ", line " + (observations.size() + 1) + ": " + e.getOriginalMessage());
+                    }
                 }
-                throw new MalformedHistoryException(file + ", line " + (i + 1) + ": " + e.getOriginalMessage());
             }
         }
         return observations;

@@ -34,6 +34,7 @@ final class OnlineChecking {
     private final Duration stepLimit;
     private final Consumer<Operation> aggregates;
     private final Consumer<String> notes;
+    private final ReplicaAlarm replicas;
     private final List<RunListener> listeners = new ArrayList<>();
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong submitted = new AtomicLong();
@@ -56,8 +57,15 @@ final class OnlineChecking {
      * @param aggregates receives each operation before the checkers do
      * @param notes receives one-sentence notes for the report
      */
-    OnlineChecking(CombinedCheck check, Duration stepLimit, Consumer<Operation> aggregates, Consumer<String> notes) {
+    OnlineChecking(
+            CombinedCheck check,
+            ReplicaAlarm replicas,
+            Duration stepLimit,
+            Consumer<Operation> aggregates,
+            Consumer<String> notes) {
         this.check = check;
+        this.replicas = replicas;
+        listeners.add(replicas);
         this.stepLimit = stepLimit;
         this.aggregates = aggregates;
         this.notes = notes;
@@ -170,8 +178,11 @@ final class OnlineChecking {
 
     private void poll() {
         InterimVerdict before = verdict;
-        limited(() ->
-                verdict = new InterimVerdict(check.violatedCheckers(), check.failedCheckers(), check.buffering()));
+        limited(() -> {
+            List<String> violated = new ArrayList<>(check.violatedCheckers());
+            violated.addAll(replicas.violatedCheckers());
+            verdict = new InterimVerdict(violated, check.failedCheckers(), check.buffering());
+        });
         InterimVerdict now = verdict;
         if (now != null && !now.equals(before)) {
             notifyListeners(listener -> listener.onVerdict(now));

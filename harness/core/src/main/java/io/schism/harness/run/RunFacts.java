@@ -14,6 +14,7 @@ import io.schism.nemesis.target.Node;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.KeyValue;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,6 +73,10 @@ final class RunFacts {
         if (!missingCapabilities.isEmpty()) {
             throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
                     + ", which " + system.name() + " does not support; choose another --system or --workload");
+        }
+        if (configuration.soak().preload() > 0 && !system.capabilities().contains(KeyValue.class)) {
+            throw new IllegalArgumentException(
+                    "--preload writes keys and values, which " + system.name() + " does not support; omit it");
         }
         return system;
     }

@@ -111,7 +111,12 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
                 this::submit);
         this.check = new CombinedChecker("run", checking.checkers(), List.of())
                 .start(budget.withTime(budget.time().plus(checking.timeLimit())), recorder);
-        this.online = new OnlineChecking(check, budget.time(), activity.andThen(coverage::accept), this::note);
+        this.online = new OnlineChecking(
+                check,
+                new ReplicaAlarm(activity::nemesisHistory),
+                budget.time(),
+                activity.andThen(coverage::accept),
+                this::note);
         List<RunListener> listeners = new ArrayList<>(checking.listeners());
         listeners.add(new RunListener() {
             @Override
@@ -204,13 +209,14 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
      * Starts polling and recording the status of the nodes. Returns null if the system does not support
      * {@link Replica}.
      */
-    @Nullable ReplicaWatch watch(Database system, Environment environment) {
+    @Nullable ReplicaWatch watch(Database system, Environment environment, long preload) {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system,
                         environment,
                         clock::nanos,
                         directory.replicasFile(),
+                        preload,
                         status -> online.publish(listener -> listener.onNodeStatus(status)))
                 : null;
     }

@@ -37,6 +37,10 @@ public record SoakOptions(
                         + "(default: 10GB).")
         private String diskBudget = "10GB";
 
+        @Option(
+                names = "--preload",
+                paramLabel = "SIZE",
+                description = "Write this much data, such as 1GB, before the workload starts. Checkers do not see it.")
         private String preload = "0";
 
         @Option(

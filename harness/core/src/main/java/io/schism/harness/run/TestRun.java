@@ -63,6 +63,7 @@ public final class TestRun {
     private final FailFast failFast;
     private final FinalPhaseFeed finalPhase;
     private final List<RunListener> listeners = new CopyOnWriteArrayList<>();
+    private Preload preload = Preload.NONE;
     private @Nullable Checker replicaChecker;
     private volatile @Nullable Engine engine;
     private volatile @Nullable Thread runner;
@@ -219,6 +220,12 @@ public final class TestRun {
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
         progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
+        long bytes = configuration.soak().preload();
+        if (bytes > 0) {
+            progressLog.accept("preloading " + Formats.bytes(bytes));
+            preload = Preload.write(
+                    PinnedSessionFactory.of(system, environment, workload.name(), Preload.CALL_TIMEOUT), bytes);
+        }
     }
 
     private void runWorkload(
@@ -232,11 +239,13 @@ public final class TestRun {
                 .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
         try (Engine workloadEngine = new Engine(
                         workload,
-                        PinnedSessionFactory.of(system, environment, workload.name(), configuration.callTimeout()),
+                        preload.hide(PinnedSessionFactory.of(
+                                system, environment, workload.name(), configuration.callTimeout())),
                         limits,
                         log.recorder());
                 Nemesis nemesis = planning.nemesis(controls, log::nanos, progress.tracking(log::fault));
-                @Nullable ReplicaWatch replicas = log.watch(system, environment)) {
+                @Nullable ReplicaWatch replicas = log.watch(
+                                system, environment, configuration.soak().preload())) {
             engine = workloadEngine;
             if (progress.stopped() || watchdog.threadDied()) {
                 workloadEngine.stop(); // stop() was called before the engine existed

@@ -42,7 +42,7 @@ final class HarnessLoop implements SystemBenchmark.Driver {
         this.recorder = Recorder.open(directory.resolve("history.jsonl"), clock);
         this.engine = new Engine(workload, stores, EngineOptions.of(options.concurrency(), options.seed()), recorder);
         this.watch = ReplicaWatch.start(
-                system, environment, clock::nanos, directory.resolve("replicas.jsonl"), status -> {});
+                system, environment, clock::nanos, directory.resolve("replicas.jsonl"), 0, status -> {});
         this.roles = RoleWatch.start(system, environment, clock::nanos, directory.resolve("roles.jsonl"));
     }
 

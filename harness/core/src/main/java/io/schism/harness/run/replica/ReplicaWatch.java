@@ -15,12 +15,14 @@ import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Node;
 import io.schism.results.store.JsonLines;
+import io.schism.results.store.ObservationLog;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.AppliedState;
 import io.schism.workloads.client.Replica.Digest;
 import io.schism.workloads.client.Replica.NodeStatus;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,9 +51,19 @@ public final class ReplicaWatch implements AutoCloseable {
     private static final int ROUNDS_PER_HASH = 5;
     private static final int MAX_ATTEMPTS = 3;
 
+    /** A hash reads the whole store, so a large store gets a longer timeout and is hashed less often. */
+    private static final long HASHED_BYTES_PER_MILLI = 50_000;
+
+    private static final long HASHED_BYTES_PER_ROUND = 10_000_000;
+
+    /** The number of observations beyond which they are kept only in the file. */
+    private static final int MAX_IN_MEMORY = 500;
+
     private final List<Node> nodes;
     private final Map<Node, NodeWatch> watches = new LinkedHashMap<>();
+    private final Path file;
     private final JsonLines log;
+    private final long roundsPerHash;
     private final Consumer<Observation> listener;
     private final List<Observation> observations = new ArrayList<>();
     private final CountDownLatch stopSignal = new CountDownLatch(1);
@@ -61,18 +73,19 @@ public final class ReplicaWatch implements AutoCloseable {
             Database system,
             Environment environment,
             LongSupplier nanos,
-            JsonLines log,
+            Path file,
+            long storeBytes,
             Consumer<Observation> listener) {
         this.listener = listener;
         this.nodes = environment.nodes();
-        this.log = log;
+        this.file = file;
+        this.log = new JsonLines(file);
+        this.roundsPerHash = ROUNDS_PER_HASH + storeBytes / HASHED_BYTES_PER_ROUND;
+        Duration timeout = REQUEST_TIMEOUT.plusMillis(storeBytes / HASHED_BYTES_PER_MILLI);
         nodes.forEach(node -> watches.put(
                 node,
                 new NodeWatch(
-                        node,
-                        system.connect(ClientContext.of(environment, node, REQUEST_TIMEOUT)),
-                        nanos,
-                        this::record)));
+                        node, system.connect(ClientContext.of(environment, node, timeout)), nanos, this::record)));
     }
 
     /**
@@ -80,11 +93,17 @@ public final class ReplicaWatch implements AutoCloseable {
      *
      * @param nanos supplies the nanoseconds since the start of the run
      * @param file the file that stores the responses
+     * @param storeBytes the size of the data that the store starts with
      * @param listener receives each response; must not block
      */
     public static ReplicaWatch start(
-            Database system, Environment environment, LongSupplier nanos, Path file, Consumer<Observation> listener) {
-        ReplicaWatch watch = new ReplicaWatch(system, environment, nanos, new JsonLines(file), listener);
+            Database system,
+            Environment environment,
+            LongSupplier nanos,
+            Path file,
+            long storeBytes,
+            Consumer<Observation> listener) {
+        ReplicaWatch watch = new ReplicaWatch(system, environment, nanos, file, storeBytes, listener);
         watch.sampler.start();
         return watch;
     }
@@ -113,7 +132,14 @@ public final class ReplicaWatch implements AutoCloseable {
     /** Returns a checker of the node statuses and state hashes collected so far. */
     public Checker checker() {
         synchronized (observations) {
-            return new ReplicaConsistency(observations);
+            if (observations.size() < MAX_IN_MEMORY) {
+                return new ReplicaConsistency(observations);
+            }
+        }
+        try {
+            return new ReplicaConsistency(ObservationLog.read(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -121,7 +147,7 @@ public final class ReplicaWatch implements AutoCloseable {
         try {
             for (int rounds = 1; !stopSignal.await(PERIOD_MS, TimeUnit.MILLISECONDS); rounds++) {
                 Map<Node, NodeStatus> statuses = round(false);
-                if (rounds % ROUNDS_PER_HASH == 0 && statuses.size() > 1) {
+                if (rounds % roundsPerHash == 0 && statuses.size() > 1) {
                     long common = statuses.values().stream()
                             .mapToLong(NodeStatus::revision)
                             .min()
@@ -182,7 +208,9 @@ public final class ReplicaWatch implements AutoCloseable {
 
     private void record(Observation observation) {
         synchronized (observations) {
-            observations.add(observation);
+            if (observations.size() < MAX_IN_MEMORY) {
+                observations.add(observation);
+            }
         }
         listener.accept(observation);
         log.append(observation); // on a full disk this throws, and the node counts as unresponsive

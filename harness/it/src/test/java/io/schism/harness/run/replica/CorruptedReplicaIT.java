@@ -169,7 +169,7 @@ class CorruptedReplicaIT {
     private CheckResult check(Database system, LocalEnvironment nodes, String name) throws IOException {
         Readiness.await(nodes, system, START_TIMEOUT);
         Path file = directory.resolve(name + ".jsonl");
-        try (ReplicaWatch watch = ReplicaWatch.start(system, nodes, System::nanoTime, file, status -> {})) {
+        try (ReplicaWatch watch = ReplicaWatch.start(system, nodes, System::nanoTime, file, 0, status -> {})) {
             watch.conclude();
         }
         return new ReplicaConsistency(ObservationLog.read(file)).check(History.of(List.of()), Budget.ofDefaults());

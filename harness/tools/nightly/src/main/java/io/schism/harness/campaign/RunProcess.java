@@ -97,6 +97,21 @@ public final class RunProcess {
         return command;
     }
 
+    /**
+     * Returns the options that stop a run at its first violation, except those that the arguments override. The nodes'
+     * data is not kept, because a campaign or a shrink can have hundreds of failing runs.
+     */
+    private static List<String> failFast(List<String> arguments) {
+        List<String> options = new ArrayList<>();
+        if (!arguments.contains("--fail-fast") && !arguments.contains("--no-fail-fast")) {
+            options.add("--fail-fast");
+        }
+        if (!arguments.contains("--keep-data") && !arguments.contains("--no-keep-data")) {
+            options.add("--no-keep-data");
+        }
+        return options;
+    }
+
     /** Drops a stored {@code --plugin}, so that a rerun uses the plugin of the current campaign. */
     private static List<String> withoutPlugin(List<String> arguments) {
         return arguments.subList(arguments.indexOf(PLUGIN_OPTION) == 0 ? 2 : 0, arguments.size());
@@ -109,6 +124,7 @@ public final class RunProcess {
     public Outcome run(List<String> arguments) {
         List<String> command = new ArrayList<>(schism);
         command.addAll(withoutPlugin(arguments));
+        command.addAll(failFast(arguments));
         command.addAll(List.of("--json", "--runs", baseDirectory.resolve("runs").toString()));
         try {
             Optional<Outcome> orphanOutcome = adoptOrphan(command);

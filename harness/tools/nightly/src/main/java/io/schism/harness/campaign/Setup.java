@@ -40,7 +40,8 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
             "binary",
             "image",
             "call-timeout",
-            "ready-timeout");
+            "ready-timeout",
+            "preload");
 
     Setup {
         faults = List.copyOf(faults);
