@@ -1,6 +1,8 @@
 package io.schism.checkers;
 
 import io.schism.checkers.history.Operation;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A check in progress, started by an {@link IncrementalChecker}. Not thread-safe.
@@ -24,4 +26,24 @@ public interface IncrementalCheck {
 
     /** Ends the history and returns the result. Operations that are still pending are indeterminate. Call once. */
     CheckResult finish();
+
+    /** Returns a check that reports no violation before the end of the history, such as one that collects metrics. */
+    static IncrementalCheck decidedAtEnd(Consumer<Operation> consumer, Supplier<CheckResult> result) {
+        return new IncrementalCheck() {
+            @Override
+            public void accept(Operation operation) {
+                consumer.accept(operation);
+            }
+
+            @Override
+            public boolean violated() {
+                return false;
+            }
+
+            @Override
+            public CheckResult finish() {
+                return result.get();
+            }
+        };
+    }
 }

@@ -3,7 +3,10 @@ package io.schism.workloads;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import java.util.function.Predicate;
 
@@ -22,8 +25,42 @@ public record ConditionalChecker(Predicate<Operation> recorded, Checker checker)
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        return history.operations().stream().anyMatch(recorded)
-                ? checker.check(history, budget)
-                : CheckResult.valid(name(), "skipped: the history lacks the data that this checker needs");
+        return history.operations().stream().anyMatch(recorded) ? checker.check(history, budget) : skipped(name());
+    }
+
+    private static CheckResult skipped(String name) {
+        return CheckResult.valid(name, "skipped: the history lacks the data that this checker needs");
+    }
+
+    /** The form of {@link ConditionalChecker} for an incremental checker. */
+    public record Incremental(Predicate<Operation> recorded, IncrementalChecker checker) implements IncrementalChecker {
+        @Override
+        public String name() {
+            return checker.name();
+        }
+
+        @Override
+        public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+            IncrementalCheck check = checker.start(budget, archive);
+            return new IncrementalCheck() {
+                private boolean applies;
+
+                @Override
+                public void accept(Operation operation) {
+                    applies = applies || recorded.test(operation);
+                    check.accept(operation);
+                }
+
+                @Override
+                public boolean violated() {
+                    return applies && check.violated();
+                }
+
+                @Override
+                public CheckResult finish() {
+                    return applies ? check.finish() : skipped(name());
+                }
+            };
+        }
     }
 }

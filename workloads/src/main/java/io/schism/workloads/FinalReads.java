@@ -2,10 +2,12 @@ package io.schism.workloads;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
@@ -13,6 +15,7 @@ import io.schism.workloads.generate.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>As a checker, this class only reports coverage; other checkers verify the values. Its verdict is always valid, and
  * its reason names any keys that were not read. Immutable.
  */
-public final class FinalReads implements Checker {
+public final class FinalReads implements IncrementalChecker {
     /**
      * The maximum number of final reads, excluding retries. On two busy cores, three etcd nodes served 520 reads per
      * second and five Ratis nodes served 157 (measured 2026-11-28), so this many reads take 8 s and 25 s respectively.
@@ -121,22 +124,46 @@ public final class FinalReads implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        Set<Object> unread = usedKeys(history);
-        long usedKeys = unread.size();
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        TrailingReads phase = new TrailingReads();
+        return IncrementalCheck.decidedAtEnd(phase::accept, phase::result);
+    }
+
+    /** Tracks the final phase: the reads after the last other operation, from where on the data cannot change. */
+    private final class TrailingReads {
+        private final Set<Object> used = new LinkedHashSet<>();
+        private Set<Object> seen = new HashSet<>();
+        private Set<Integer> readers = new HashSet<>();
+        private long read;
+
+        void accept(Operation operation) {
+            if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
+                used.addAll(keys.apply(operation));
+            }
+            if (!operation.ofClient() || !reads.apply(operation)) {
+                // New sets, because clearing one takes time in proportion to its largest size.
+                seen = seen.isEmpty() ? seen : new HashSet<>();
+                readers = readers.isEmpty() ? readers : new HashSet<>();
+                read = 0;
+            } else if (operation.type() == Operation.Type.INVOKE) {
+                readers.add(operation.process());
+            } else if (readers.remove(operation.process()) && operation.type() == Operation.Type.OK) {
+                Collection<?> returned = keys.apply(operation);
+                seen.addAll(returned);
+                read += returned.size();
+            }
+        }
+
+        CheckResult result() {
+            long usedKeys = used.size();
+            used.removeAll(seen);
+            return FinalReads.this.result(usedKeys, used, read);
+        }
+    }
+
+    private CheckResult result(long usedKeys, Set<Object> unread, long read) {
         if (usedKeys == 0) {
             return CheckResult.valid(name(), "no keys were used, so there were no final reads");
-        }
-        long read = 0;
-        for (int index = finalPhaseStart(history); index < history.size(); index++) {
-            int completion = history.pairOf(index);
-            if (history.get(index).type() == Operation.Type.INVOKE
-                    && completion != History.NONE
-                    && history.get(completion).type() == Operation.Type.OK) {
-                Collection<?> seen = keys.apply(history.get(completion));
-                unread.removeAll(seen);
-                read += seen.size();
-            }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("keys", usedKeys);
@@ -150,18 +177,5 @@ public final class FinalReads implements Checker {
                         + Formats.count(usedKeys, "key") + " (for example, "
                         + unread.iterator().next() + "), so data loss there would go undetected";
         return CheckResult.of(name(), Verdict.VALID, reason, details);
-    }
-
-    /** Returns the index after the last operation that is not a client read. The data cannot change from there on. */
-    private int finalPhaseStart(History history) {
-        int index = history.size();
-        while (index > 0) {
-            Operation before = history.get(index - 1);
-            if (!before.ofClient() || !reads.apply(before)) {
-                return index;
-            }
-            index--;
-        }
-        return index;
     }
 }

@@ -117,7 +117,7 @@ public interface Workload {
     default List<Checker> runCheckers(WorkloadOptions options, CheckerOptions checkerOptions) {
         List<Checker> all = new ArrayList<>(checkers(checkerOptions.withOwnRun(true)));
         all.add(new Statistics());
-        all.add(new ConditionalChecker(
+        all.add(new ConditionalChecker.Incremental(
                 operation -> operation.time() >= 0, Availability.ofNodes(options.nodeNames(), options.concurrency())));
         all.add(Liveness.ofRun());
         return List.copyOf(all);

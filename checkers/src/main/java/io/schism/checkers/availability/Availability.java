@@ -2,14 +2,12 @@ package io.schism.checkers.availability;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.availability.CompletionTimes.EventTimes;
 import io.schism.checkers.availability.CompletionTimes.Interval;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.History;
-import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.history.HistoryArchive;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,7 +17,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +38,8 @@ import org.jspecify.annotations.Nullable;
  *       a fault nor the two seconds after it. It is null for fewer than 100 operations.
  * </ul>
  */
-public final class Availability implements Checker {
+public final class Availability implements IncrementalChecker {
     private static final String NAME = "availability";
-    /** The grace period after a fault during which errors are still attributed to it, in nanoseconds. */
-    private static final long GRACE_PERIOD_NANOS = 2_000_000_000;
-    /** The minimum sample size for an error rate. With fewer calls, a single error would exceed 1%. */
-    private static final int MIN_CALLS = 100;
 
     private final List<String> nodes;
     private final int concurrency;
@@ -80,25 +73,27 @@ public final class Availability implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        if (history.operations().stream().anyMatch(operation -> operation.time() < 0)) {
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        CompletionTimes completionTimes = new CompletionTimes(
+                process -> nodes.isEmpty() ? null : nodes.get(process % concurrency % nodes.size()));
+        return IncrementalCheck.decidedAtEnd(completionTimes::accept, () -> result(completionTimes));
+    }
+
+    private CheckResult result(CompletionTimes completionTimes) {
+        if (!completionTimes.timed()) {
             return CheckResult.unknown(NAME, "some operations have no timestamp");
         }
-        CompletionTimes completionTimes = CompletionTimes.read(
-                history, process -> nodes.isEmpty() ? null : nodes.get(process % concurrency % nodes.size()));
-        if (completionTimes.ok().isEmpty()) {
+        if (completionTimes.ok().stored() == 0) {
             return CheckResult.unknown(NAME, "no operation succeeded at all");
         }
         nodes.forEach(node -> completionTimes.byNode().computeIfAbsent(node, name -> new EventTimes()));
-        List<FaultPeriod> faults = FaultPeriod.in(history);
+        List<FaultPeriod> faults = completionTimes.faults();
         List<Interval> faultFree =
                 completionTimes.run().without(faults.stream().map(Interval::of).toList());
 
         List<Map<String, @Nullable Object>> faultDetails = new ArrayList<>();
         Map<String, List<Outage>> byFamily = new TreeMap<>();
-        List<Unavailability> kinds = Stream.of(OperationKind.READ, OperationKind.WRITE)
-                .flatMap(kind -> Unavailability.of(kind, history, completionTimes).stream())
-                .toList();
+        List<Unavailability> kinds = completionTimes.unavailability();
         for (FaultPeriod fault : faults) {
             Outage outage = Outage.of(fault, kinds);
             byFamily.computeIfAbsent(fault.family(), family -> new ArrayList<>())
@@ -109,7 +104,7 @@ public final class Availability implements Checker {
         Map<String, @Nullable Object> details = gaps(kinds, completionTimes.run(), withMajority, faultFree);
         kinds.forEach(kind ->
                 details.put(kind.kind().id(), gaps(List.of(kind), completionTimes.run(), withMajority, faultFree)));
-        details.put("errorsWithoutFault", errorsWithoutFault(history, faults));
+        details.put("errorsWithoutFault", completionTimes.errorsWithoutFault());
         details.put("byFamily", families(byFamily));
         details.put("faults", faultDetails);
         return CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, faultFree), details);
@@ -157,32 +152,6 @@ public final class Availability implements Checker {
                                 || fault.cut().contains(List.of(peer, node))))
                 .count();
         return 2 * reachableNodes > nodes.size();
-    }
-
-    /** Returns the error rate outside faults, from 0 to 1, or null if too few calls ran outside faults. */
-    private static @Nullable Double errorsWithoutFault(History history, List<FaultPeriod> faults) {
-        List<Interval> faultIntervals = faults.stream()
-                .map(Interval::of)
-                .map(time -> new Interval(time.from(), time.to() + GRACE_PERIOD_NANOS))
-                .toList();
-        long calls = 0;
-        long unserved = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation invocation = history.get(i);
-            if (!invocation.ofClient()
-                    || invocation.type() != Operation.Type.INVOKE
-                    || OperationKind.of(invocation) == OperationKind.BOOKKEEPING) {
-                continue;
-            }
-            int pair = history.pairOf(i);
-            Operation completion = pair == History.NONE ? null : history.get(pair);
-            long end = completion == null ? Long.MAX_VALUE : completion.time();
-            if (faultIntervals.stream().allMatch(time -> end < time.from() || invocation.time() >= time.to())) {
-                calls++;
-                unserved += completion == null || completion.unserved() ? 1 : 0;
-            }
-        }
-        return calls < MIN_CALLS ? null : (Double) ((double) unserved / calls);
     }
 
     private static String reason(List<Unavailability> kinds, List<FaultPeriod> faults, List<Interval> faultFree) {
@@ -250,7 +219,7 @@ public final class Availability implements Checker {
             Map<String, @Nullable Object> part = new LinkedHashMap<>();
             part.put("downtimeMs", millis(outage.downtime()));
             part.put("recoveryMs", millis(outage.recovery()));
-            part.put("okDuring", (long) successes.count(Interval.of(fault)));
+            part.put("okDuring", successes.count(Interval.of(fault)));
             details.put(name, part);
         });
         return details;

@@ -1,36 +1,31 @@
 package io.schism.checkers.availability;
 
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.history.PendingInvocations;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times at which client operations succeeded and completed, collected in one pass. Ignores operations that neither
- * read nor write data, such as watch polls.
+ * The times at which client operations succeeded and completed, collected one operation at a time. Ignores operations
+ * that neither read nor write data, such as watch polls. Not thread-safe.
  *
- * @param run the interval from the first to the last client operation
- * @param idle the intervals with no request in flight, such as before the final reads; they do not count as downtime
- * @param ok the times of all successes
- * @param completed the times of all completions, with any outcome
- * @param byNode the times of successes, by the client's node
- * @param byF the times of successes, by operation name
+ * <p>Times that are older than a minute are thinned out to those that describe the faults known by then. A fault is
+ * recorded when its injection ends, so the metrics are exact unless an injection takes longer than that.
  */
-record CompletionTimes(
-        Interval run,
-        List<Interval> idle,
-        EventTimes ok,
-        EventTimes completed,
-        Map<String, EventTimes> byNode,
-        Map<String, EventTimes> byF) {
+final class CompletionTimes {
+    private static final long HORIZON_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int OPERATIONS_BETWEEN_CLEANUPS = 1 << 15;
+
     /**
      * The shortest time without a request in flight that counts as idle, in nanoseconds. Shorter pauses come from the
      * clients' rate limit. Idle time does not count as downtime, so treating those pauses as idle would hide an outage
@@ -38,53 +33,143 @@ record CompletionTimes(
      */
     static final long MIN_IDLE_NANOS = 1_000_000_000;
 
-    /** Collects the times from a history. {@code nodes} maps a process to its node, or to null if that is unknown. */
-    static CompletionTimes read(History history, IntFunction<@Nullable String> nodes) {
-        EventTimes ok = new EventTimes();
-        EventTimes completed = new EventTimes();
-        Map<String, EventTimes> byNode = new TreeMap<>();
-        Map<String, EventTimes> byF = new TreeMap<>();
-        List<Interval> idle = new ArrayList<>();
-        long first = -1;
-        long last = -1;
-        int pendingCount = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (!operation.ofClient() || OperationKind.of(invocation(history, i)) == OperationKind.BOOKKEEPING) {
-                continue;
-            }
-            first = first < 0 ? operation.time() : first;
-            if (operation.type() == Operation.Type.INVOKE) {
-                if (pendingCount == 0 && last >= 0 && operation.time() - last >= MIN_IDLE_NANOS) {
-                    idle.add(new Interval(last, operation.time()));
-                }
-                pendingCount++;
-                byF.computeIfAbsent(operation.f(), f -> new EventTimes());
-            } else {
-                pendingCount--;
-                completed.add(operation.time());
-            }
-            if (operation.type() == Operation.Type.OK) {
-                ok.add(operation.time());
-                byF.computeIfAbsent(operation.f(), f -> new EventTimes()).add(operation.time());
-                String node = nodes.apply(operation.process());
-                if (node != null) {
-                    byNode.computeIfAbsent(node, name -> new EventTimes()).add(operation.time());
-                }
-            }
-            last = Math.max(last, operation.time());
-        }
-        return new CompletionTimes(
-                new Interval(Math.max(0, first), Math.max(0, last)), idle, ok, completed, byNode, byF);
+    private final IntFunction<@Nullable String> nodes;
+    private final PendingInvocations pending = new PendingInvocations();
+    private final List<Operation> nemesis = new ArrayList<>();
+    private final List<Interval> idle = new ArrayList<>();
+    private final EventTimes ok = new EventTimes();
+    private final EventTimes completed = new EventTimes();
+    private final Map<String, EventTimes> byNode = new TreeMap<>();
+    private final Map<String, EventTimes> byF = new TreeMap<>();
+    private final ErrorRate errors = new ErrorRate();
+    private final List<Unavailability.Tracker> kinds =
+            List.of(new Unavailability.Tracker(OperationKind.READ), new Unavailability.Tracker(OperationKind.WRITE));
+    private long first = -1;
+    private long last = -1;
+    private long latest;
+    private long operations;
+    private int pendingCount;
+    private boolean timed = true;
+
+    /** Creates an empty collection. {@code nodes} maps a process to its node, or to null if that is unknown. */
+    CompletionTimes(IntFunction<@Nullable String> nodes) {
+        this.nodes = nodes;
     }
 
-    /**
-     * Returns the event at this history index if it is an invocation, and otherwise the invocation that it completes.
-     */
-    static Operation invocation(History history, int index) {
-        Operation event = history.get(index);
-        int pair = history.pairOf(index);
-        return event.type() == Operation.Type.INVOKE || pair == History.NONE ? event : history.get(pair);
+    /** Consumes the next operation. */
+    void accept(Operation operation) {
+        timed &= operation.time() >= 0;
+        if (!timed) {
+            return;
+        }
+        latest = Math.max(latest, operation.time());
+        if (!operation.ofClient()) {
+            nemesis.add(operation);
+            return;
+        }
+        Operation invocation = pending.pair(operation);
+        OperationKind kind = OperationKind.of(invocation);
+        if (kind == OperationKind.BOOKKEEPING) {
+            return;
+        }
+        add(invocation, operation);
+        if (!OperationKind.isLocalRead(invocation)) {
+            kinds.forEach(tracker -> tracker.accept(operation, kind, first));
+        }
+        if (++operations % OPERATIONS_BETWEEN_CLEANUPS == 0) {
+            thinOut(latest - HORIZON_NANOS);
+        }
+    }
+
+    private void add(Operation invocation, Operation operation) {
+        first = first < 0 ? operation.time() : first;
+        if (operation.type() == Operation.Type.INVOKE) {
+            if (pendingCount == 0 && last >= 0 && operation.time() - last >= MIN_IDLE_NANOS) {
+                idle.add(new Interval(last, operation.time()));
+            }
+            pendingCount++;
+            byF.computeIfAbsent(operation.f(), f -> new EventTimes());
+        } else {
+            pendingCount--;
+            completed.add(operation.time());
+            errors.add(invocation.time(), operation.time(), operation.unserved());
+        }
+        if (operation.type() == Operation.Type.OK) {
+            ok.add(operation.time());
+            byF.computeIfAbsent(operation.f(), f -> new EventTimes()).add(operation.time());
+            String node = nodes.apply(operation.process());
+            if (node != null) {
+                byNode.computeIfAbsent(node, name -> new EventTimes()).add(operation.time());
+            }
+        }
+        last = Math.max(last, operation.time());
+    }
+
+    private void thinOut(long horizon) {
+        List<FaultPeriod> faults = faults();
+        NavigableSet<Long> boundaries = new TreeSet<>();
+        faults.forEach(fault -> boundaries.addAll(List.of(fault.from(), fault.to())));
+        List<EventTimes> all = new ArrayList<>(List.of(ok, completed));
+        all.addAll(byNode.values());
+        all.addAll(byF.values());
+        kinds.forEach(tracker -> all.add(tracker.responses));
+        all.forEach(times -> times.thinOut(horizon, boundaries));
+        errors.settle(horizon, faults);
+    }
+
+    /** Ends the history, and returns the {@link ErrorRate}. Call once. */
+    @Nullable Double errorsWithoutFault() {
+        pending.remaining().stream()
+                .filter(invocation -> OperationKind.of(invocation) != OperationKind.BOOKKEEPING)
+                .forEach(invocation -> errors.add(invocation.time(), Long.MAX_VALUE, true));
+        errors.settle(Long.MAX_VALUE, faults());
+        return errors.rate();
+    }
+
+    /** Returns whether every operation has a timestamp. If not, the other methods are meaningless. */
+    boolean timed() {
+        return timed;
+    }
+
+    List<FaultPeriod> faults() {
+        return FaultPeriod.in(nemesis, latest);
+    }
+
+    /** Returns the unavailability of reads and of writes, omitting a kind that the history lacks. */
+    List<Unavailability> unavailability() {
+        return kinds.stream()
+                .flatMap(tracker -> tracker.result(run(), idle).stream())
+                .toList();
+    }
+
+    /** Returns the interval from the first to the last client operation. */
+    Interval run() {
+        return new Interval(Math.max(0, first), Math.max(0, last));
+    }
+
+    /** Returns the intervals with no request in flight, such as before the final reads. They are not downtime. */
+    List<Interval> idle() {
+        return idle;
+    }
+
+    /** Returns the times of all successes. */
+    EventTimes ok() {
+        return ok;
+    }
+
+    /** Returns the times of all completions, with any outcome. */
+    EventTimes completed() {
+        return completed;
+    }
+
+    /** Returns the times of successes, by the client's node. */
+    Map<String, EventTimes> byNode() {
+        return byNode;
+    }
+
+    /** Returns the times of successes, by operation name. */
+    Map<String, EventTimes> byF() {
+        return byF;
     }
 
     /** A time interval, in nanoseconds since the start of the run. */
@@ -119,82 +204,6 @@ record CompletionTimes(
             }
             remainder.add(new Interval(at, to));
             return remainder;
-        }
-    }
-
-    /** A sorted sequence of event times. Not thread-safe. */
-    static final class EventTimes {
-        private long[] times = new long[64];
-        private int size;
-
-        void add(long time) {
-            if (size == times.length) {
-                times = Arrays.copyOf(times, size * 2);
-            }
-            times[size++] = time;
-        }
-
-        boolean isEmpty() {
-            return size == 0;
-        }
-
-        /** Returns the number of events in the interval, excluding its end. */
-        int count(Interval interval) {
-            return lowerBound(interval.to()) - lowerBound(interval.from());
-        }
-
-        /** Returns the time of the first event at or after the given time, or -1. */
-        long next(long time) {
-            int at = lowerBound(time);
-            return at == size ? -1 : times[at];
-        }
-
-        /** Returns the longest gap between events within the interval, excluding idle time. */
-        long longestGapInside(Interval interval, List<Interval> idle) {
-            long longest = 0;
-            long from = interval.from();
-            for (int at = lowerBound(interval.from()); at < size && times[at] < interval.to(); at++) {
-                longest = Math.max(longest, lengthExcludingIdle(new Interval(from, times[at]), idle));
-                from = times[at];
-            }
-            return Math.max(longest, lengthExcludingIdle(new Interval(from, interval.to()), idle));
-        }
-
-        /**
-         * Among the gaps between events that overlap the interval, returns the length of the longest, including any
-         * part outside the interval but excluding idle time.
-         */
-        long longestGapOverlapping(Interval interval, Interval run, List<Interval> idle) {
-            if (interval.from() > run.to() || interval.to() < run.from()) {
-                return 0; // No client was running during the interval.
-            }
-            int first = lowerBound(interval.from());
-            long begin = first == 0 ? run.from() : times[first - 1];
-            int last = lowerBound(interval.to());
-            long end = last == size ? run.to() : times[last];
-            return longestGapInside(new Interval(begin, Math.max(begin, end)), idle);
-        }
-
-        private int lowerBound(long time) {
-            int low = 0;
-            int high = size;
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                if (times[middle] < time) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
-            }
-            return low;
-        }
-
-        static long lengthExcludingIdle(Interval gap, List<Interval> idle) {
-            long length = gap.length();
-            for (Interval idleInterval : idle) {
-                length -= gap.overlap(idleInterval);
-            }
-            return length;
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.checkers.availability;
 
-import io.schism.checkers.availability.CompletionTimes.EventTimes;
 import io.schism.checkers.availability.CompletionTimes.Interval;
 import io.schism.checkers.history.FaultPeriod;
 import java.util.List;

@@ -1,9 +1,7 @@
 package io.schism.checkers.availability;
 
-import io.schism.checkers.availability.CompletionTimes.EventTimes;
 import io.schism.checkers.availability.CompletionTimes.Interval;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import java.util.ArrayList;
@@ -22,29 +20,27 @@ import java.util.Optional;
  *     pending, or no operation of this kind was pending while the cluster served the other kind
  */
 record Unavailability(OperationKind kind, EventTimes responses, Interval run, List<Interval> idle) {
-    /**
-     * Measures the unavailability of reads or of writes. Returns empty if the history has no operation of that kind.
-     */
-    static Optional<Unavailability> of(OperationKind kind, History history, CompletionTimes completionTimes) {
-        EventTimes responses = new EventTimes();
-        List<Interval> idle = new ArrayList<>(completionTimes.idle());
-        boolean invoked = false;
-        int pendingCount = 0;
-        long quietSince = completionTimes.run().from();
-        boolean otherKindServed = false;
-        for (int i = 0; i < history.size(); i++) {
-            Operation event = history.get(i);
-            Operation invocation = CompletionTimes.invocation(history, i);
-            OperationKind eventKind = event.ofClient() ? OperationKind.of(invocation) : OperationKind.BOOKKEEPING;
-            if (eventKind == OperationKind.BOOKKEEPING || OperationKind.isLocalRead(invocation)) {
-                continue;
-            }
+    /** Measures the unavailability of reads or of writes, one operation at a time. Not thread-safe. */
+    static final class Tracker {
+        final EventTimes responses = new EventTimes();
+        private final OperationKind kind;
+        private final List<Interval> idle = new ArrayList<>();
+        private boolean invoked;
+        private int pendingCount;
+        private long quietSince = -1;
+        private boolean otherKindServed;
+
+        Tracker(OperationKind kind) {
+            this.kind = kind;
+        }
+
+        /** Consumes an event of a read or write that needs a quorum, in a run that began at {@code runStart}. */
+        void accept(Operation event, OperationKind eventKind, long runStart) {
+            quietSince = quietSince < 0 ? runStart : quietSince;
             if (eventKind != kind) {
                 otherKindServed |= isResponse(event);
             } else if (event.type() == Operation.Type.INVOKE) {
-                if (pendingCount == 0
-                        && otherKindServed
-                        && event.time() - quietSince >= CompletionTimes.MIN_IDLE_NANOS) {
+                if (isIdleUntil(event.time())) {
                     idle.add(new Interval(quietSince, event.time()));
                 }
                 invoked = true;
@@ -58,12 +54,21 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
                 }
             }
         }
-        Interval run = completionTimes.run();
-        if (pendingCount == 0 && otherKindServed && run.to() - quietSince >= CompletionTimes.MIN_IDLE_NANOS) {
-            idle.add(new Interval(quietSince, run.to()));
+
+        private boolean isIdleUntil(long time) {
+            return pendingCount == 0 && otherKindServed && time - quietSince >= CompletionTimes.MIN_IDLE_NANOS;
         }
-        List<Interval> merged = run.without(run.without(idle));
-        return invoked ? Optional.of(new Unavailability(kind, responses, run, merged)) : Optional.empty();
+
+        /** Returns empty if there was no operation of this kind. {@code allIdle} is when no client was active. */
+        Optional<Unavailability> result(Interval run, List<Interval> allIdle) {
+            List<Interval> pauses = new ArrayList<>(allIdle);
+            pauses.addAll(idle);
+            if (isIdleUntil(run.to())) {
+                pauses.add(new Interval(quietSince, run.to()));
+            }
+            List<Interval> merged = run.without(run.without(pauses));
+            return invoked ? Optional.of(new Unavailability(kind, responses, run, merged)) : Optional.empty();
+        }
     }
 
     private static boolean isResponse(Operation event) {

@@ -41,9 +41,18 @@ public record FaultPeriod(
      * take seconds, and defaults to the time of the operation.
      */
     public static List<FaultPeriod> in(History history) {
-        long end = 0;
+        return in(history.operations(), 0);
+    }
+
+    /**
+     * Returns the faults among some operations of a history, such as those of the nemesis.
+     *
+     * @param latest the latest time of the other operations, until which a fault lasts if it is not healed
+     */
+    public static List<FaultPeriod> in(List<Operation> operations, long latest) {
+        long end = Math.max(0, latest);
         Map<Long, FaultPeriod> faults = new LinkedHashMap<>();
-        for (Operation operation : history.operations()) {
+        for (Operation operation : operations) {
             end = Math.max(end, operation.time());
             if (operation.ofClient()
                     || !(operation.value() instanceof Map<?, ?> value)

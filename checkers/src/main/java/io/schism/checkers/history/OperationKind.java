@@ -21,7 +21,15 @@ public enum OperationKind {
     BOOKKEEPING;
 
     private static final Set<String> READS =
-            Set.of("read", "r", "get", "list", "poll", "discover", "observe", "inspect", "check");
+            Set.of("read", "r", "get", "list", "poll", "discover", "observe", "inspect", "check", "contains");
+
+    /** The writes that exist to return data. */
+    private static final Set<String> REMOVALS = Set.of("dequeue", "drain");
+
+    private static final Set<String> UNCONDITIONAL_WRITES =
+            Set.of("write", "put", "add", "append", "enqueue", "send", "broadcast", "transfer");
+    private static final Set<String> OTHER_WRITES =
+            Set.of("cas", "create", "update", "delete", "remove", "add-and-get");
     private static final Set<String> BOOKKEEPING_NAMES =
             Set.of("changes", "watch", "follow", "cached-list", "renew", "keep-alive", "compact", "assign");
 
@@ -41,6 +49,33 @@ public enum OperationKind {
             return BOOKKEEPING;
         }
         return READS.contains(f) || (f.equals("txn") && onlyReads(invocation.value())) ? READ : WRITE;
+    }
+
+    /** Returns whether an operation returns stored data: a read, a dequeue, or a transaction with a read step. */
+    public static boolean returnsData(Operation invocation) {
+        return of(invocation) == READ || REMOVALS.contains(invocation.f()) || hasStep(invocation, true);
+    }
+
+    /**
+     * Returns whether an operation is known to store data. This excludes dequeues, and operations that are a
+     * {@link #WRITE} only because their name is unrecognized.
+     */
+    public static boolean storesData(Operation invocation) {
+        return isUnconditionalWrite(invocation) || OTHER_WRITES.contains(invocation.f()) || hasStep(invocation, false);
+    }
+
+    /** Returns whether an operation is a write without a precondition, such as a put. */
+    public static boolean isUnconditionalWrite(Operation invocation) {
+        return UNCONDITIONAL_WRITES.contains(invocation.f());
+    }
+
+    /** Returns whether an operation is a list of micro-operations with a read, or with a write if not {@code read}. */
+    private static boolean hasStep(Operation invocation, boolean read) {
+        return invocation.f().equals("txn")
+                && invocation.value() instanceof List<?> steps
+                && steps.stream()
+                        .anyMatch(
+                                step -> step instanceof List<?> parts && !parts.isEmpty() && isReadStep(step) == read);
     }
 
     /** Returns whether an invocation asks for a serializable read, which a node serves without a quorum. */

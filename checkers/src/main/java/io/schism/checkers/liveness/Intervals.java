@@ -1,5 +1,6 @@
 package io.schism.checkers.liveness;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -21,8 +22,9 @@ final class Intervals {
         ends.put(start, end);
     }
 
-    void addAll(Intervals other) {
-        other.ends.forEach(this::add);
+    /** Returns the intervals in order, as a map from start to end. */
+    NavigableMap<Long, Long> asMap() {
+        return Collections.unmodifiableNavigableMap(ends);
     }
 
     boolean contains(long time) {

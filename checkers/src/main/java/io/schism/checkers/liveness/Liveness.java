@@ -2,10 +2,12 @@ package io.schism.checkers.liveness;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * a coverage gap and does not affect the verdict; the detail {@code neverSucceeded} lists such kinds. The reason for a
  * verdict quotes the most frequent error. Immutable and thread-safe; ignores the budget.
  */
-public final class Liveness implements Checker {
+public final class Liveness implements IncrementalChecker {
     private static final String NAME = "liveness";
     private static final Duration MAX_STALL = Duration.ofSeconds(10);
     private static final Duration GRACE = Duration.ofSeconds(15);
@@ -72,13 +74,33 @@ public final class Liveness implements Checker {
         if (result.verdict() != Verdict.VALID) {
             return result;
         }
-        Progress progress = new Progress(history);
-        return progress.noSuccess()
-                .or(progress::nothingRead)
-                .or(progress::permanentStall)
-                .map(reason -> new CheckResult(
-                        result.checker(), Verdict.UNKNOWN, reason, result.details(), List.of(), result.parts()))
-                .orElse(result);
+        Requirement requirement = new Requirement();
+        history.operations().forEach(requirement::accept);
+        return requirement.apply(result);
+    }
+
+    /** The form of {@link #require} for a history that is not held in memory. Single use; not thread-safe. */
+    public static final class Requirement {
+        private final Attempts attempts = new Attempts();
+
+        /** Consumes the next operation. */
+        public void accept(Operation operation) {
+            attempts.accept(operation);
+        }
+
+        /** Ends the history, and returns the other checker's result or an unknown one. */
+        public CheckResult apply(CheckResult result) {
+            if (result.verdict() != Verdict.VALID) {
+                return result;
+            }
+            Progress progress = new Progress(attempts);
+            return progress.noSuccess()
+                    .or(progress::nothingRead)
+                    .or(progress::permanentStall)
+                    .map(reason -> new CheckResult(
+                            result.checker(), Verdict.UNKNOWN, reason, result.details(), List.of(), result.parts()))
+                    .orElse(result);
+        }
     }
 
     @Override
@@ -87,8 +109,12 @@ public final class Liveness implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        Progress progress = new Progress(history);
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        Attempts attempts = new Attempts();
+        return IncrementalCheck.decidedAtEnd(attempts::accept, () -> result(new Progress(attempts)));
+    }
+
+    private CheckResult result(Progress progress) {
         ViolationCollector findings = new ViolationCollector(NAME);
         if (guaranteed) {
             if (!progress.timed()) {
@@ -102,7 +128,7 @@ public final class Liveness implements Checker {
                 .or(progress::permanentStall)
                 .or(progress::mostlyStalled)
                 .or(progress::noSuccessSinceFirstFault);
-        Map<String, List<Attempt>> gaps = progress.neverSucceeded();
+        Map<String, List<Failure>> gaps = progress.neverSucceeded();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("neverSucceeded", List.copyOf(gaps.keySet()));
         return findings.result(
@@ -111,9 +137,9 @@ public final class Liveness implements Checker {
                 gaps.isEmpty() ? "every kind of operation made progress" : describeGaps(gaps));
     }
 
-    private static String describeGaps(Map<String, List<Attempt>> gaps) {
+    private static String describeGaps(Map<String, List<Failure>> gaps) {
         return gaps.entrySet().stream()
-                .map(gap -> "no " + gap.getKey() + " succeeded (" + Attempt.describeErrors(gap.getValue()) + ")")
+                .map(gap -> "no " + gap.getKey() + " succeeded (" + Failure.describe(gap.getValue()) + ")")
                 .collect(Collectors.joining(", ", "coverage gap: ", ""));
     }
 
@@ -132,9 +158,7 @@ public final class Liveness implements Checker {
     }
 
     private static void report(String what, Stall stall, ViolationCollector findings) {
-        List<Operation> shown = Stream.of(
-                        stall.failures().get(0),
-                        stall.failures().get(stall.failures().size() - 1))
+        List<Operation> shown = Stream.of(stall.first(), stall.last())
                 .flatMap(attempt -> Stream.of(attempt.invocation(), attempt.completion()))
                 .filter(Objects::nonNull)
                 .toList();

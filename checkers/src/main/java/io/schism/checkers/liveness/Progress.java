@@ -1,38 +1,27 @@
 package io.schism.checkers.liveness;
 
-import io.schism.checkers.history.History;
+import io.schism.checkers.liveness.Attempts.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rules of {@link Liveness} to one history. A method that returns an optional string checks one rule, and
+ * Applies the rules of {@link Liveness} to a finished history. A method that returns an optional string checks one rule, and
  * returns a description of the problem if there is one. Not thread-safe.
  */
 final class Progress {
-    private static final Duration RECOVERY = Duration.ofSeconds(2);
+    static final Duration RECOVERY = Duration.ofSeconds(2);
 
     /**
      * The maximum time to wait for the first success after a fault is healed. Nodes that restart on a loaded machine
      * can take this long to serve their first request.
      */
     private static final Duration RESTART = Duration.ofSeconds(15);
-
-    /**
-     * The shortest stall that counts toward the total time without progress, in nanoseconds. Shorter stalls are
-     * ordinary latency.
-     */
-    private static final long MIN_STALL = Duration.ofSeconds(1).toNanos();
 
     /** How long all operations may stall, or nodes may keep rejecting one kind of operation, in nanoseconds. */
     private static final long LIMIT = Duration.ofSeconds(3).toNanos();
@@ -61,39 +50,20 @@ final class Progress {
      */
     private static final double RARE = 0.05;
 
-    private final List<Attempt> attempts;
-    private final Map<String, List<Attempt>> byKind = new TreeMap<>();
+    private final Attempts attempts;
+    private final Map<String, Kind> byKind;
     private final boolean timed;
-    private final History history;
+    private final Timeline timeline;
+    private final Intervals recovering;
 
-    // timeline and recovering are built on first use: they require sorting, and are not needed if every operation
-    // succeeds.
-    private @Nullable Timeline timeline;
-    private @Nullable Intervals recovering;
-
-    Progress(History history) {
-        this.history = history;
-        attempts = Attempt.in(history);
-        boolean allTimed = true;
-        for (Attempt attempt : attempts) {
-            byKind.computeIfAbsent(attempt.kind(), kind -> new ArrayList<>()).add(attempt);
-            allTimed &= attempt.start() >= 0 && attempt.end() >= 0;
-        }
-        timed = allTimed;
-    }
-
-    private Timeline timeline() {
-        if (timeline == null) {
-            timeline = new Timeline(history, attempts);
-        }
-        return timeline;
-    }
-
-    private Intervals recovering() {
-        if (recovering == null) {
-            recovering = timeline().excused(RESTART, RECOVERY);
-        }
-        return recovering;
+    /** Ends the history of these attempts. */
+    Progress(Attempts attempts) {
+        attempts.finish();
+        this.attempts = attempts;
+        this.byKind = attempts.kinds();
+        this.timed = attempts.timed();
+        this.timeline = attempts.timeline;
+        this.recovering = timeline.excused(RESTART, RECOVERY);
     }
 
     boolean timed() {
@@ -101,92 +71,70 @@ final class Progress {
     }
 
     /** Returns the kinds of operations that never succeeded, each with its attempts. */
-    Map<String, List<Attempt>> neverSucceeded() {
-        Map<String, List<Attempt>> never = new TreeMap<>(byKind);
-        never.values().removeIf(ofKind -> ofKind.stream().anyMatch(Attempt::ok));
+    Map<String, List<Failure>> neverSucceeded() {
+        Map<String, List<Failure>> never = new TreeMap<>();
+        byKind.forEach((name, kind) -> never.put(name, kind.attempts.failures()));
+        never.values().removeIf(List::isEmpty);
         return never;
     }
 
     /** Reports if no operation, no read, no write, or no operation of a frequent kind ever succeeded. */
     Optional<String> noSuccess() {
-        if (attempts.isEmpty()) {
+        if (attempts.count() == 0) {
             return Optional.of("no operation was invoked, so nothing was checked");
         }
-        return noSuccess("operation", attempt -> true)
-                .or(() -> noSuccess("read", Attempt::reads))
-                .or(() -> noSuccess("write", Attempt::writes).filter(reason -> !indeterminateWriteWasRead()))
-                .or(() -> neverSucceeded().entrySet().stream()
-                        .filter(kind -> !rare(kind.getValue()) && triedEnough(kind.getValue()))
+        return noSuccess("operation", attempts.operations)
+                .or(() -> noSuccess("read", attempts.reads))
+                .or(() -> noSuccess("write", attempts.writes).filter(reason -> !attempts.indeterminateWriteWasRead()))
+                .or(() -> byKind.entrySet().stream()
+                        .filter(kind -> !rare(kind.getValue())
+                                && triedEnough(kind.getValue().attempts.failures()))
                         .findFirst()
-                        .map(kind -> neverSucceeded(kind.getKey(), kind.getValue())));
+                        .flatMap(kind -> noSuccess(kind.getKey(), kind.getValue().attempts)));
     }
 
     /**
      * Returns whether a kind of operation failed too often, outside of faults and recovery, to be explained by chance.
      */
-    private boolean triedEnough(List<Attempt> ofKind) {
-        List<Attempt> outsideRecovery = ofKind.stream()
-                .filter(attempt -> !recovering().contains(attempt.start()))
+    private boolean triedEnough(List<Failure> ofKind) {
+        List<Failure> outsideRecovery = ofKind.stream()
+                .filter(failure -> !recovering.contains(failure.start))
                 .toList();
         return conclusive(outsideRecovery)
-                && (outsideRecovery.size() >= MIN_FAILURES || ofKind.stream().noneMatch(Attempt::progressed));
+                && (outsideRecovery.size() >= MIN_FAILURES || ofKind.stream().noneMatch(failure -> failure.progressed));
     }
 
-    private Optional<String> noSuccess(String what, Predicate<Attempt> filter) {
-        if (attempts.stream().anyMatch(filter.and(Attempt::ok))) {
-            return Optional.empty();
-        }
-        List<Attempt> failures = attempts.stream().filter(filter).toList();
-        return failures.isEmpty() ? Optional.empty() : Optional.of(neverSucceeded(what, failures));
-    }
-
-    private boolean indeterminateWriteWasRead() {
-        Set<Object> written = attempts.stream()
-                .filter(attempt -> attempt.writes() && attempt.indeterminate())
-                .flatMap(Attempt::written)
-                .collect(Collectors.toSet());
-        return attempts.stream()
-                .filter(attempt -> attempt.reads() && attempt.ok())
-                .flatMap(Attempt::returned)
-                .anyMatch(written::contains);
-    }
-
-    private static String neverSucceeded(String what, List<Attempt> failures) {
-        return "no " + what + " succeeded: " + Attempt.describeErrors(failures);
+    private static Optional<String> noSuccess(String what, Attempts.UntilSuccess selected) {
+        return selected.failures().isEmpty()
+                ? Optional.empty()
+                : Optional.of("no " + what + " succeeded: " + Failure.describe(selected.failures()));
     }
 
     /** Reports if the history has only writes that return no data, so that losing all of them would go unnoticed. */
     Optional<String> nothingRead() {
-        boolean blind = attempts.stream()
-                .allMatch(attempt -> attempt.basic()
-                        && attempt.writes()
-                        && !attempt.reads()
-                        && (attempt.completion() == null
-                                || attempt.completion().value() == null
-                                || Objects.equals(
-                                        attempt.completion().value(),
-                                        attempt.invocation().value())));
-        return blind ? Optional.of("the history has no read, so lost writes would go unnoticed") : Optional.empty();
+        return attempts.onlyBlindWrites()
+                ? Optional.of("the history has no read, so lost writes would go unnoticed")
+                : Optional.empty();
     }
 
     /** Reports if nothing succeeded after the first fault began, so that the faults' effects were never observed. */
     Optional<String> noSuccessSinceFirstFault() {
-        OptionalLong fault = timeline().firstFault();
-        if (fault.isEmpty() || timeline().nextSuccess(fault.getAsLong()) != Long.MAX_VALUE) {
+        OptionalLong fault = timeline.firstFault();
+        if (fault.isEmpty() || timeline.lastSuccess() >= fault.getAsLong()) {
             return Optional.empty();
         }
-        List<Attempt> failures = attempts.stream()
-                .filter(attempt -> attempt.start() >= fault.getAsLong())
+        List<Failure> failures = attempts.sinceLastSuccess.stream()
+                .filter(failure -> failure.start >= fault.getAsLong())
                 .toList();
         return failures.size() < MIN_ERRORS
                 ? Optional.empty()
                 : Optional.of("no operation succeeded after the first fault at " + seconds(fault.getAsLong()) + ": "
-                        + Attempt.describeErrors(failures));
+                        + Failure.describe(failures));
     }
 
     /** Reports if all operations stalled until the end of the history, or for most of the time. */
     Optional<String> totalStall() {
-        Intervals excused = timeline().excused(Duration.ZERO, RECOVERY);
+        Intervals excused = timeline.excused(Duration.ZERO, RECOVERY);
         List<Stall> stalls = totalStalls();
         return stalls.stream()
                 .filter(stall -> stall.permanent() && stall.duration(excused) >= LIMIT)
@@ -199,7 +147,10 @@ final class Progress {
     Optional<String> permanentStall() {
         return byKind.entrySet().stream()
                 .filter(kind -> timed && !rare(kind.getValue()))
-                .flatMap(kind -> Stall.atEndOf(kind.getValue(), Attempt::progressed)
+                .flatMap(kind -> kind
+                        .getValue()
+                        .stalls
+                        .permanent()
                         .filter(stall -> unresponsive(stall) || rejecting(stall))
                         .map(stall -> describe(kind.getKey(), stall))
                         .stream())
@@ -212,7 +163,7 @@ final class Progress {
                 .flatMap(kind -> mostOfTheTime(
                         kind.getKey(),
                         kind.getValue().stream().filter(this::conclusive).toList(),
-                        recovering(),
+                        recovering,
                         KIND_LIMIT)
                         .stream())
                 .findFirst();
@@ -223,7 +174,7 @@ final class Progress {
      * kind of operation that stalled, or {@code operation} if all kinds did.
      */
     Map<String, List<Stall>> stallsLongerThan(Duration limit, Duration grace) {
-        Intervals excused = timeline().excused(Duration.ZERO, grace);
+        Intervals excused = timeline.excused(Duration.ZERO, grace);
         Predicate<Stall> tooLong = stall -> stall.duration(excused) > limit.toNanos();
         List<Stall> total = totalStalls().stream().filter(tooLong).toList();
         if (!total.isEmpty()) {
@@ -236,25 +187,25 @@ final class Progress {
     }
 
     private List<Stall> totalStalls() {
-        return timed ? Stall.in(attempts, Attempt::served) : List.of();
+        return timed ? attempts.totalStalls.all() : List.of();
     }
 
     private Map<String, List<Stall>> stallsByKind() {
         Map<String, List<Stall>> stalls = new TreeMap<>();
         byKind.forEach((kind, ofKind) -> {
             if (timed && !rare(ofKind)) {
-                stalls.put(kind, Stall.in(ofKind, Attempt::progressed));
+                stalls.put(kind, ofKind.stalls.all());
             }
         });
         return stalls;
     }
 
-    private boolean rare(List<Attempt> ofKind) {
-        return !ofKind.get(0).basic() && ofKind.size() < RARE * attempts.size();
+    private boolean rare(Kind kind) {
+        return !kind.basic && kind.count < RARE * attempts.count();
     }
 
     private boolean unresponsive(Stall stall) {
-        return stall.duration(recovering()) >= KIND_LIMIT && conclusive(stall);
+        return stall.duration(recovering) >= KIND_LIMIT && conclusive(stall);
     }
 
     /**
@@ -263,44 +214,44 @@ final class Progress {
      * exhausted quota even if frequent faults leave little time outside the recovery periods.
      */
     private boolean rejecting(Stall stall) {
-        List<Attempt> rejected = stall.unexcused(timeline().excused(Duration.ZERO, Duration.ZERO)).stream()
-                .filter(Attempt::rejected)
+        List<Failure> rejected = stall.unexcused(timeline.excused(Duration.ZERO, Duration.ZERO)).stream()
+                .filter(failure -> failure.rejected)
                 .toList();
         if (!conclusive(rejected)) {
             return false;
         }
-        long first = rejected.get(0).end();
-        long last = rejected.get(rejected.size() - 1).end();
-        return timeline().nextSuccess(first) < last
-                && (last - first >= KIND_LIMIT || recovering().uncovered(first, last) >= LIMIT);
+        long first = rejected.get(0).end;
+        long last = rejected.get(rejected.size() - 1).end;
+        return rejected.get(0).nextSuccess < last
+                && (last - first >= KIND_LIMIT || recovering.uncovered(first, last) >= LIMIT);
     }
 
     private boolean conclusive(Stall stall) {
-        return conclusive(stall.unexcused(recovering()));
+        return conclusive(stall.unexcused(recovering));
     }
 
     /** Returns whether there are too many unsuccessful attempts to be explained by chance. */
-    private static boolean conclusive(List<Attempt> failures) {
-        List<Attempt> counted = failures.stream()
-                .filter(attempt -> !attempt.blocking() || attempt.rejected())
+    private static boolean conclusive(List<Failure> failures) {
+        List<Failure> counted = failures.stream()
+                .filter(failure -> !failure.blocking || failure.rejected)
                 .toList();
         return counted.size() >= MIN_FAILURES
-                || counted.stream().filter(attempt -> !attempt.served()).count() >= MIN_ERRORS;
+                || counted.stream().filter(failure -> !failure.served).count() >= MIN_ERRORS;
     }
 
     private Optional<String> mostOfTheTime(String what, List<Stall> stalls, Intervals excused, long limit) {
         List<Stall> counted = stalls.stream()
-                .filter(stall -> stall.duration(excused) >= MIN_STALL)
+                .filter(stall -> stall.duration(excused) >= Stall.MIN_DURATION)
                 .toList();
         long stalled =
                 counted.stream().mapToLong(stall -> stall.duration(excused)).sum();
-        if (stalled < limit || 2 * stalled <= timeline().busy()) {
+        if (stalled < limit || 2 * stalled <= timeline.busy()) {
             return Optional.empty();
         }
         return Optional.of("no " + what + " succeeded for " + seconds(stalled) + " of "
-                + seconds(timeline().busy())
+                + seconds(timeline.busy())
                 + " while no fault was active: "
-                + Attempt.describeErrors(counted.stream()
+                + Failure.describe(counted.stream()
                         .flatMap(stall -> stall.failures().stream())
                         .toList()));
     }
@@ -309,7 +260,7 @@ final class Progress {
         String when = stall.permanent()
                 ? "after " + seconds(stall.from()) + ", although clients tried until " + seconds(stall.to())
                 : "from " + seconds(stall.from()) + " to " + seconds(stall.to());
-        return "no " + what + " succeeded " + when + ": " + Attempt.describeErrors(stall.failures());
+        return "no " + what + " succeeded " + when + ": " + Failure.describe(stall.failures());
     }
 
     private static String seconds(long nanos) {

@@ -1,17 +1,21 @@
 package io.schism.checkers.liveness;
 
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The times of a history at which faults were active, clients were idle and operations succeeded, in nanoseconds. */
+/**
+ * The times of a history at which faults were active, clients were idle and operations succeeded, in nanoseconds. Built
+ * one operation at a time. Not thread-safe.
+ */
 final class Timeline {
     /**
      * The shortest time without a pending operation that counts as idle, in nanoseconds. Shorter pauses come from the
@@ -22,77 +26,122 @@ final class Timeline {
     /** Jepsen's conventional names for operations that end a fault. */
     private static final Pattern HEALS = Pattern.compile("(stop|heal|resume)(-.*)?");
 
-    private final List<FaultPeriod> faults;
-    private final Intervals idle = new Intervals();
-    private final long[] successes;
-    private final long busy;
+    /** How far a request extends the busy time past its end, so that only idle periods remain as gaps. */
+    private static final long PADDING = IDLE - 1;
 
-    /**
-     * The start of the time span of the nemesis operations that are in another tool's format, which {@link FaultPeriod}
-     * cannot parse. {@code foreignTo} is its end. The span is empty if there are no such operations.
-     */
-    private long foreignFrom = Long.MAX_VALUE;
+    private final List<Operation> nemesis = new ArrayList<>();
 
-    private long foreignTo;
+    /** The successes just before and after each nemesis operation. */
+    private final NavigableSet<Long> successes = new TreeSet<>();
 
-    Timeline(History history, List<Attempt> attempts) {
-        faults = FaultPeriod.in(history);
-        successes = attempts.stream()
-                .filter(Attempt::ok)
-                .mapToLong(Attempt::end)
-                .sorted()
-                .toArray();
-        long first = attempts.stream().mapToLong(Attempt::start).min().orElse(0);
-        long last = first;
-        for (Attempt attempt : attempts.stream()
-                .sorted(Comparator.comparingLong(Attempt::start))
-                .toList()) {
-            if (attempt.start() - last >= IDLE) {
-                idle.add(last, attempt.start());
-            }
-            last = Math.max(last, attempt.end());
+    // The padded intervals of all requests. The one that is still growing is kept apart, because that is cheaper.
+    private final Intervals requests = new Intervals();
+    private long latestFrom;
+    private long latestTo;
+
+    private boolean awaitingSuccess;
+    private long lastSuccess = Long.MIN_VALUE;
+    private long end = -1;
+
+    /** Consumes the next operation. */
+    void accept(Operation operation) {
+        end = Math.max(end, operation.time());
+        if (!operation.ofClient()) {
+            nemesis.add(operation);
+            successes.add(lastSuccess);
+            awaitingSuccess = true;
         }
-        busy = idle.uncovered(first, last);
-        for (Operation operation : history.operations()) {
-            if (!operation.ofClient()
-                    && !(operation.value() instanceof Map<?, ?> value && value.containsKey("phase"))) {
-                foreignFrom = Math.min(foreignFrom, operation.time());
-                foreignTo = HEALS.matcher(operation.f()).matches() ? operation.time() : last;
+    }
+
+    /** Consumes the next attempt, in order of completion. */
+    void add(Attempt attempt) {
+        long to = Math.max(attempt.start(), attempt.end()) + PADDING;
+        if (attempt.start() >= latestFrom && attempt.start() < latestTo) {
+            latestTo = Math.max(latestTo, to);
+        } else {
+            requests.add(latestFrom, latestTo);
+            latestFrom = attempt.start();
+            latestTo = to;
+        }
+        if (attempt.ok()) {
+            lastSuccess = Math.max(lastSuccess, attempt.end());
+            if (awaitingSuccess) {
+                successes.add(attempt.end());
+                awaitingSuccess =
+                        attempt.end() < nemesis.get(nemesis.size() - 1).time();
             }
         }
+    }
+
+    /** Returns the latest time of any operation, or -1. */
+    long end() {
+        return end;
+    }
+
+    /** Returns the time of the latest success, or {@link Long#MIN_VALUE}. */
+    long lastSuccess() {
+        return lastSuccess;
+    }
+
+    private NavigableMap<Long, Long> requests() {
+        requests.add(latestFrom, latestTo);
+        return requests.asMap();
     }
 
     /** Returns the total time during which clients were sending requests, excluding idle periods. */
     long busy() {
-        return busy;
+        return requests().entrySet().stream()
+                .mapToLong(period -> period.getValue() - PADDING - period.getKey())
+                .sum();
     }
 
     OptionalLong firstFault() {
-        return faults.stream().mapToLong(FaultPeriod::from).min();
+        return FaultPeriod.in(nemesis, end).stream()
+                .mapToLong(FaultPeriod::from)
+                .min();
     }
 
-    /** Returns the time of the first success at or after {@code time}, or {@link Long#MAX_VALUE}. */
-    long nextSuccess(long time) {
-        int found = Arrays.binarySearch(successes, time);
-        int index = found >= 0 ? found : -found - 1;
-        return index < successes.length ? successes[index] : Long.MAX_VALUE;
+    /** Returns the times at which no progress is expected: while clients are idle, and those of {@link #faults}. */
+    Intervals excused(Duration restart, Duration recovery) {
+        Intervals excused = faults(restart, recovery);
+        NavigableMap<Long, Long> periods = requests();
+        periods.forEach((from, to) -> {
+            Long next = periods.higherKey(from);
+            if (next != null) {
+                excused.add(to - PADDING, next);
+            }
+        });
+        return excused;
     }
 
     /**
-     * Returns the times at which no progress is expected: while clients are idle, during faults, and during recovery.
+     * Returns the times of faults and of the recovery from them.
      *
      * @param restart the maximum time to wait, after a fault is healed, for the first success of any kind
      * @param recovery the additional time allowed after that success, or after the wait ends
      */
-    Intervals excused(Duration restart, Duration recovery) {
+    Intervals faults(Duration restart, Duration recovery) {
         Intervals excused = new Intervals();
-        excused.addAll(idle);
-        faults.forEach(fault -> excused.add(fault.from(), recovered(fault.to(), restart, recovery)));
+        for (FaultPeriod fault : FaultPeriod.in(nemesis, end)) {
+            excused.add(fault.from(), recovered(fault.to(), restart, recovery));
+        }
+        // FaultPeriod cannot parse the nemesis operations of other tools, so their whole span counts as one fault.
+        long lastRequest = requests().isEmpty() ? 0 : requests().lastEntry().getValue() - PADDING;
+        long foreignFrom = Long.MAX_VALUE;
+        long foreignTo = 0;
+        for (Operation operation : nemesis) {
+            if (!(operation.value() instanceof Map<?, ?> value && value.containsKey("phase"))) {
+                foreignFrom = Math.min(foreignFrom, operation.time());
+                foreignTo = HEALS.matcher(operation.f()).matches() ? operation.time() : lastRequest;
+            }
+        }
         excused.add(foreignFrom, recovered(foreignTo, restart, recovery));
         return excused;
     }
 
     private long recovered(long healed, Duration restart, Duration recovery) {
-        return Math.min(nextSuccess(healed), healed + restart.toNanos()) + recovery.toNanos();
+        Long next = successes.ceiling(healed);
+        long nextSuccess = next != null ? next : lastSuccess >= healed ? lastSuccess : Long.MAX_VALUE;
+        return Math.min(nextSuccess, healed + restart.toNanos()) + recovery.toNanos();
     }
 }

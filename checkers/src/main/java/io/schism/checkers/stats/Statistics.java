@@ -2,12 +2,14 @@ package io.schism.checkers.stats;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.history.PendingInvocations;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * operations succeeded is checked by {@link io.schism.checkers.liveness.Liveness}. Runs in one pass and ignores the
  * budget.
  */
-public final class Statistics implements Checker {
+public final class Statistics implements IncrementalChecker {
     private static final String NAME = "statistics";
 
     @Override
@@ -33,36 +35,47 @@ public final class Statistics implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        Map<String, Counts> byF = new TreeMap<>();
-        long invocations = 0;
-        long begin = Long.MAX_VALUE;
-        long end = 0;
-        for (int index = 0; index < history.size(); index++) {
-            Operation operation = history.get(index);
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        Totals totals = new Totals();
+        return IncrementalCheck.decidedAtEnd(totals::accept, totals::finish);
+    }
+
+    /** The counts of one history. Not thread-safe. */
+    private static final class Totals {
+        private final PendingInvocations pending = new PendingInvocations();
+        private final UnexpectedErrors.Collector errors = new UnexpectedErrors.Collector();
+        private final Map<String, Counts> byF = new TreeMap<>();
+        private long invocations;
+        private long begin = Long.MAX_VALUE;
+        private long end;
+
+        void accept(Operation operation) {
             if (!operation.ofClient()) {
-                continue;
+                return;
             }
             begin = Math.min(begin, operation.time());
             end = Math.max(end, operation.time());
-            if (operation.type() != Operation.Type.INVOKE) {
-                continue;
-            }
-            invocations++;
-            boolean bookkeeping = OperationKind.of(operation) == OperationKind.BOOKKEEPING;
-            Counts counts = byF.computeIfAbsent(operation.f(), f -> new Counts(bookkeeping));
-            int completion = history.pairOf(index);
-            if (completion == History.NONE) {
-                counts.neverCompleted();
+            errors.accept(operation);
+            Operation invocation = pending.pair(operation);
+            if (operation.type() == Operation.Type.INVOKE) {
+                invocations++;
             } else {
-                counts.completed(operation, history.get(completion));
+                countsOf(invocation).completed(invocation, operation);
             }
         }
-        if (invocations == 0) {
-            return CheckResult.unknown(NAME, "no operation was invoked, so nothing was tested");
+
+        private Counts countsOf(Operation invocation) {
+            return byF.computeIfAbsent(
+                    invocation.f(), f -> new Counts(OperationKind.of(invocation) == OperationKind.BOOKKEEPING));
         }
-        double seconds = Math.max(0, end - begin) / 1e9;
-        return result(byF, invocations, seconds, UnexpectedErrors.in(history));
+
+        CheckResult finish() {
+            if (invocations == 0) {
+                return CheckResult.unknown(NAME, "no operation was invoked, so nothing was tested");
+            }
+            pending.remaining().forEach(invocation -> countsOf(invocation).neverCompleted());
+            return result(byF, invocations, Math.max(0, end - begin) / 1e9, errors.result());
+        }
     }
 
     private static CheckResult result(
