@@ -6,7 +6,6 @@ import io.schism.checkers.Formats;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.generate.Generator;
@@ -67,17 +66,6 @@ public final class FinalReads implements IncrementalChecker {
         return new FinalReads(
                 operation -> operation.key() == null ? List.of() : List.of(operation.key()),
                 operation -> operation.f().equals(read));
-    }
-
-    /** Returns the keys of all invocations, in order of first use. */
-    private Set<Object> usedKeys(History history) {
-        Set<Object> usedKeys = new LinkedHashSet<>();
-        for (Operation operation : history.operations()) {
-            if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
-                usedKeys.addAll(keys.apply(operation));
-            }
-        }
-        return usedKeys;
     }
 
     /** Returns a final phase that builds its generator from the keys of all invocations, in order of first use. */
