@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
  * {@code value}, {@code error}, {@code errorKind} and {@code node}. Unknown fields are ignored. Assumptions are listed
  * in the {@linkplain RecordedHistory#notes notes}. Unparsable input causes a {@link MalformedHistoryException} with
  * file, line and column.
+ *
+ * @see HistoryStream
  */
 public final class HistoryReader {
     private static final int BUFFER = 1 << 16;
     /** The file size in bytes below which parallel reading is not worthwhile. */
-    private static final long PARALLEL_THRESHOLD_BYTES = 4 * JsonBlocks.BLOCK;
+    private static final long PARALLEL_THRESHOLD_BYTES = JsonBlocks.BLOCK;
 
     private HistoryReader() {}
 
@@ -172,7 +174,7 @@ public final class HistoryReader {
         return recorded;
     }
 
-    private static Operation renamed(Operation operation, Map<String, String> renames) {
+    static Operation renamed(Operation operation, Map<String, String> renames) {
         if (operation.process() == Operation.NEMESIS) {
             return operation;
         }
@@ -215,10 +217,15 @@ public final class HistoryReader {
     }
 
     private static InputStream decompressIfGzipped(BufferedInputStream in, String name) throws IOException {
+        return decompressIfGzipped(in, name, Runtime.getRuntime().maxMemory());
+    }
+
+    /** Returns the plain content, which supports marks. If it is gzipped, it may have at most {@code limit} bytes. */
+    static InputStream decompressIfGzipped(BufferedInputStream in, String name, long limit) throws IOException {
         in.mark(2);
         boolean zipped = in.read() == 0x1f && in.read() == 0x8b;
         in.reset();
-        return zipped ? new BufferedInputStream(new BoundedGzipStream(in, name), BUFFER) : in;
+        return zipped ? new BufferedInputStream(new BoundedGzipStream(in, name, limit), BUFFER) : in;
     }
 
     /**

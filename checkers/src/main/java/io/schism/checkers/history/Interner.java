@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,29 @@ final class Interner {
     /** Creates a small interner for a single value, where allocating full-size tables would cost more than parsing. */
     static Interner ofOneValue() {
         return new Interner(8, 8);
+    }
+
+    /** Creates an interner for one of the several blocks of a file that are parsed at the same time. */
+    static Interner ofBlock() {
+        return new Interner(1 << 11, 1 << 13);
+    }
+
+    /** Returns the string of some ASCII bytes, given its {@link String#hashCode}. */
+    String ascii(byte[] bytes, int offset, int length, int hash) {
+        int slot = (hash ^ (hash >>> 16)) & (strings.length - 1);
+        String cachedValue = strings[slot];
+        if (cachedValue != null && cachedValue.length() == length) {
+            int same = 0;
+            while (same < length && cachedValue.charAt(same) == bytes[offset + same]) {
+                same++;
+            }
+            if (same == length) {
+                return cachedValue;
+            }
+        }
+        String newValue = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
+        strings[slot] = newValue;
+        return newValue;
     }
 
     String string(char[] characters, int offset, int length) {

@@ -1,104 +1,189 @@
 package io.schism.checkers.history;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.history.HistoryReader.ValueSharing;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.IntStream;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a large {@code .jsonl} file in parallel, in blocks of whole lines. Gives up on anything but well-formed
- * operations; {@link JsonSource} then rereads the file and reports the error and its location. Thread-safe.
+ * Parses a {@code .jsonl} stream in parallel, in blocks of whole lines, a few blocks ahead of the caller. Plain lines go
+ * to {@link PlainLineScanner} and the others to Jackson. Gives up on anything but well-formed operations with numbered
+ * processes and integer timestamps; {@link JsonSource} then rereads the file and reports any error with its location.
+ * Not thread-safe.
  */
-final class JsonBlocks {
-    static final int BLOCK = 1 << 19;
+final class JsonBlocks implements AutoCloseable {
+    static final int BLOCK = 1 << 18;
 
     private static final int MAX_LINE_BYTES = 1 << 24;
 
-    /** The placeholder for a missing index, which is assigned after all blocks have been read. */
+    /** The maximum number of parser threads. The caller cannot keep up with more. */
+    private static final int MAX_THREADS = 4;
+
+    /** By how many the other lines of a block must outnumber the plain ones for Jackson to parse all the rest. */
+    private static final int MAX_SURPLUS_OF_OTHER_LINES = 16;
+
+    /** The placeholder for a missing index, which is assigned when the earlier blocks have been read. */
     private static final long NO_INDEX = -1;
 
     private final InputStream in;
     private final int size;
-    private final boolean independentTuples;
-    private final ConcurrentSkipListMap<Integer, List<Operation>> read = new ConcurrentSkipListMap<>();
+    private final HistoryOptions options;
+    private final int threads = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
+    private final Deque<FutureTask<Block>> ahead = new ArrayDeque<>();
+    private final Deque<Block> spare = new ArrayDeque<>();
+    private @Nullable ExecutorService parsers;
     private byte[] partialLine = new byte[0];
-    private int blocks;
-    private volatile boolean needsFallback;
+    private boolean exhausted;
+    private long offset;
+    private long count;
+    private long lines;
+    private @Nullable String dropped;
 
-    private JsonBlocks(InputStream in, int size, HistoryOptions options) {
+    /**
+     * Creates a parser. Closing it leaves the stream open.
+     *
+     * @param size the approximate block size in bytes
+     * @param count the number of operations that precede the stream
+     */
+    JsonBlocks(InputStream in, int size, HistoryOptions options, long count) {
         this.in = in;
         this.size = size;
-        this.independentTuples = options.independentTuples();
+        this.options = options;
+        this.count = count;
+    }
+
+    /** Returns all operations, or empty if the file must be read sequentially. */
+    static Optional<List<Operation>> read(InputStream in, int size, HistoryOptions options) {
+        List<Operation> all = new ArrayList<>();
+        ValueSharing sharing = new ValueSharing();
+        try (JsonBlocks blocks = new JsonBlocks(in, size, options.withTolerateTornEnd(false), 0)) {
+            for (List<Operation> block = blocks.next(); block != null; block = blocks.next()) {
+                block.forEach(operation -> all.add(sharing.deduplicate(operation)));
+            }
+            return Optional.of(all);
+        } catch (IOException | MalformedHistoryException e) {
+            return Optional.empty();
+        }
     }
 
     /**
-     * Returns all operations, or empty if the file must be read sequentially.
+     * Returns the operations of the next block, or null at the end. The list is valid until the next call.
      *
-     * @param size the approximate block size in bytes
+     * @throws MalformedHistoryException or {@link IOException} if the file must be read sequentially
      */
-    static Optional<List<Operation>> read(InputStream in, int size, HistoryOptions options) {
-        JsonBlocks blocks = new JsonBlocks(in, size, options);
-        IntStream.range(0, Runtime.getRuntime().availableProcessors())
-                .parallel()
-                .forEach(worker -> blocks.work());
-        return blocks.needsFallback ? Optional.empty() : Optional.of(blocks.concatenateBlocks());
+    @Nullable List<Operation> next() throws IOException {
+        while (!exhausted && ahead.size() <= 2 * threads) {
+            Block block = spare.isEmpty() ? new Block(options) : spare.pop();
+            fill(block);
+            FutureTask<Block> task = new FutureTask<>(block);
+            ahead.add(task);
+            if (!exhausted && threads > 1) {
+                parsers().execute(task);
+            }
+        }
+        if (ahead.isEmpty()) {
+            return null;
+        }
+        Block block = await(ahead.remove());
+        spare.push(block);
+        List<Operation> operations = block.operations;
+        for (int i = 0; block.lacksIndexes && i < operations.size(); i++) {
+            if (operations.get(i).index() == NO_INDEX) {
+                operations.set(i, operations.get(i).withIndex(count + i));
+            }
+        }
+        count += operations.size();
+        offset += block.length;
+        lines += block.newlines;
+        if (block.tornBytes > 0) {
+            dropped = JsonSource.describeTorn(block.tornBytes, lines + 1);
+        }
+        return operations;
     }
 
-    private void work() {
-        OperationJson.Values values = new OperationJson.Values();
-        Block block = new Block();
+    /** Returns the number of bytes in the blocks returned so far. */
+    long offset() {
+        return offset;
+    }
+
+    /** Describes the partially written last line, if it was dropped. */
+    Optional<String> dropped() {
+        return Optional.ofNullable(dropped);
+    }
+
+    @Override
+    public void close() {
+        if (parsers != null) {
+            parsers.shutdownNow();
+        }
+    }
+
+    private ExecutorService parsers() {
+        if (parsers == null) {
+            parsers = Executors.newFixedThreadPool(threads - 1, task -> {
+                Thread thread = new Thread(task, "history-parser");
+                thread.setDaemon(true);
+                return thread;
+            });
+        }
+        return parsers;
+    }
+
+    /** Waits for a block, and meanwhile parses those that no other thread has started. */
+    private Block await(FutureTask<Block> task) throws IOException {
+        task.run();
+        for (FutureTask<Block> later : ahead) {
+            if (!task.isDone()) {
+                later.run();
+            }
+        }
         try {
-            while (!needsFallback && next(block)) {
-                read.put(block.number, operations(block, values));
+            return task.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("reading the history was interrupted");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
             }
-        } catch (IOException | MalformedHistoryException e) {
-            needsFallback = true; // The sequential reader reports the error.
+            throw new IOException(e.getCause().getMessage(), e.getCause());
         }
     }
 
-    /** A per-thread, reusable buffer whose first {@code length} bytes are whole lines. */
-    private static final class Block {
-        private int number;
-        private byte[] bytes = new byte[0];
-        private int length;
-
-        void ensureCapacity(int count) {
-            if (bytes.length < count) {
-                bytes = Arrays.copyOf(bytes, count);
-            }
-        }
-    }
-
-    /** Fills the block with the next lines. Returns false at the end of the input. */
-    private synchronized boolean next(Block block) throws IOException {
+    /** Fills the block with the next lines. */
+    private void fill(Block block) throws IOException {
         int filled = partialLine.length;
         block.ensureCapacity(filled);
         System.arraycopy(partialLine, 0, block.bytes, 0, filled);
         block.length = 0;
-        while (block.length == 0) {
+        while (block.length == 0 && !exhausted) {
             if (filled > MAX_LINE_BYTES) {
                 // Do not buffer a whole file that consists of one line.
                 throw new MalformedHistoryException("line is too long for parallel parsing");
             }
-            int bytesToRead = Math.max(size, filled);
+            int bytesToRead = Math.max(size - filled, filled);
             block.ensureCapacity(filled + bytesToRead);
-            int count = in.readNBytes(block.bytes, filled, bytesToRead);
-            if (filled + count == 0) {
-                return false;
-            }
-            block.length = count < bytesToRead ? filled + count : endOfLastLine(block.bytes, filled, filled + count);
-            filled += count;
+            int read = in.readNBytes(block.bytes, filled, bytesToRead);
+            exhausted = read < bytesToRead;
+            block.length = exhausted ? filled + read : endOfLastLine(block.bytes, filled, filled + read);
+            filled += read;
         }
         partialLine = Arrays.copyOfRange(block.bytes, block.length, filled);
-        block.number = blocks++;
-        return true;
+        block.bytes[block.length] = 0;
     }
 
     /** Returns the offset after the last newline in the given range, or 0 if there is none. */
@@ -110,45 +195,94 @@ final class JsonBlocks {
         return end == from ? 0 : end;
     }
 
-    private List<Operation> operations(Block block, OperationJson.Values values) throws IOException {
-        List<Operation> operations = new ArrayList<>();
-        int start = 0;
-        while (start < block.length && Character.isWhitespace(block.bytes[start])) {
-            start++;
+    /** A reusable buffer of {@code length} bytes of whole lines and a zero byte, with the means to parse them. */
+    private static final class Block implements Callable<Block> {
+        private final HistoryOptions options;
+        private final Interner interner = Interner.ofBlock();
+        private final PlainLineScanner scanner = new PlainLineScanner(interner);
+        private final List<Operation> operations = new ArrayList<>();
+        private byte[] bytes = new byte[0];
+        private int length;
+        private int newlines;
+        private int tornBytes;
+        private boolean lacksIndexes;
+
+        Block(HistoryOptions options) {
+            this.options = options;
         }
-        if (start + 1 < block.length && (block.bytes[start] != '{' || block.bytes[start + 1] == 0)) {
-            // Jackson detects the encoding from a block's first bytes, so it could accept a byte order mark or UTF-16
-            // here, which is valid only at the start of a file.
-            throw new MalformedHistoryException("expected an operation object");
+
+        void ensureCapacity(int count) {
+            if (bytes.length <= count) {
+                bytes = Arrays.copyOf(bytes, count + 1);
+            }
         }
-        OperationFields fields = new OperationFields(independentTuples, new Processes());
-        ValueSharing sharing = new ValueSharing();
-        try (JsonParser parser = JsonSource.JSON.createParser(block.bytes, start, block.length - start)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token != JsonToken.START_OBJECT) {
+
+        @Override
+        public Block call() throws IOException {
+            operations.clear();
+            newlines = 0;
+            lacksIndexes = false;
+            int surplus = 0;
+            for (int at = skipWhitespace(0); at < length; at = skipWhitespace(at)) {
+                // Jackson detects the encoding from its first bytes, so it could accept a byte order mark or UTF-16
+                // here, which is valid only at the start of a file.
+                if (bytes[at] != '{' || (bytes[at + 1] == 0 && at + 1 < length)) {
                     throw new MalformedHistoryException("expected an operation object");
                 }
-                Operation operation = fields.read(parser, values, NO_INDEX);
-                if (Processes.isPlaceholder(operation.process())) {
-                    throw new MalformedHistoryException("named processes must be numbered sequentially");
+                Operation plain = options.independentTuples() ? null : scanner.scan(bytes, at, NO_INDEX);
+                if (plain == null) {
+                    at = parseWithJackson(at, ++surplus > MAX_SURPLUS_OF_OTHER_LINES);
+                } else {
+                    add(plain);
+                    at = scanner.end();
+                    surplus--;
                 }
-                operations.add(sharing.deduplicate(operation));
             }
+            return this;
         }
-        if (fields.timestamps().hasFractions()) {
-            throw new MalformedHistoryException("fractional timestamps must be scaled across all blocks");
-        }
-        return operations;
-    }
 
-    private List<Operation> concatenateBlocks() {
-        List<Operation> all =
-                new ArrayList<>(read.values().stream().mapToInt(List::size).sum());
-        for (List<Operation> block : read.values()) {
-            for (Operation operation : block) {
-                all.add(operation.index() == NO_INDEX ? operation.withIndex(all.size()) : operation);
+        private void add(Operation operation) {
+            lacksIndexes |= operation.index() == NO_INDEX;
+            operations.add(operation);
+        }
+
+        private int skipWhitespace(int from) {
+            int at = from;
+            while (bytes[at] == '\n' || bytes[at] == ' ' || bytes[at] == '\r' || bytes[at] == '\t') {
+                newlines += bytes[at++] == '\n' ? 1 : 0;
+            }
+            return at;
+        }
+
+        /** Parses the object at the offset and, if {@code rest}, those after it. Returns the offset after the last. */
+        private int parseWithJackson(int from, boolean rest) throws IOException {
+            OperationFields fields = new OperationFields(options.independentTuples(), new Processes());
+            OperationJson.Values values = new OperationJson.Values(interner);
+            int end = from;
+            try (JsonParser parser = JsonSource.JSON.createParser(bytes, from, length - from)) {
+                do {
+                    parser.nextToken();
+                    Operation operation = fields.read(parser, values, NO_INDEX);
+                    if (Processes.isPlaceholder(operation.process())
+                            || fields.timestamps().hasFractions()) {
+                        throw new MalformedHistoryException("named processes and fractional times need the whole file");
+                    }
+                    add(operation);
+                    int after = from + (int) parser.currentLocation().getByteOffset();
+                    for (; end < after; end++) {
+                        newlines += bytes[end] == '\n' ? 1 : 0;
+                    }
+                    end = skipWhitespace(end);
+                } while (rest && bytes[end] == '{');
+                return end;
+            } catch (JsonProcessingException e) {
+                int lastLine = endOfLastLine(bytes, 0, length);
+                if (!options.tolerateTornEnd() || end < lastLine) {
+                    throw e;
+                }
+                tornBytes = length - lastLine;
+                return length;
             }
         }
-        return all;
     }
 }

@@ -103,7 +103,7 @@ final class JsonSource implements OperationSource {
         boolean torn = !inArray && lastLine < in.length() && start.getByteOffset() >= lastLine;
         if (torn && options.tolerateTornEnd()) {
             ended = true;
-            dropped = (in.length() - lastLine) + " bytes of a partially written operation at line " + start.getLineNr();
+            dropped = describeTorn(in.length() - lastLine, start.getLineNr());
             return null;
         }
         JsonLocation location = e.getLocation() == null ? start : e.getLocation();
@@ -115,6 +115,11 @@ final class JsonSource implements OperationSource {
                                 : "");
         throw MalformedHistoryException.at(
                 name, location.getLineNr(), location.getColumnNr(), firstLineOf(e.getOriginalMessage()) + hint);
+    }
+
+    /** Describes a partially written last line, for {@link RecordedHistory#dropped}. */
+    static String describeTorn(long bytes, long line) {
+        return bytes + " bytes of a partially written operation at line " + line;
     }
 
     /** Returns the first line of Jackson's error message. */

@@ -183,7 +183,7 @@ public final class OperationJson {
             this(new Interner());
         }
 
-        private Values(Interner interner) {
+        Values(Interner interner) {
             this.interner = interner;
         }
 

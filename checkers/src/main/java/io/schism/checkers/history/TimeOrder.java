@@ -71,7 +71,7 @@ final class TimeOrder {
      * Returns whether an operation's timestamp matters for sorting. The timestamp of an indeterminate completion does
      * not: it implies no order, and some recorders copy it from the invocation.
      */
-    private static boolean needsTime(Operation operation) {
+    static boolean needsTime(Operation operation) {
         return operation.ofClient() && operation.type() != Operation.Type.INFO;
     }
 

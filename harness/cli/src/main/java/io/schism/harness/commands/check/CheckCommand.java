@@ -277,6 +277,14 @@ public final class CheckCommand extends Subcommand {
 
     /** Checks every run in the source. */
     private List<CheckOutput.Checked> checked(Task task, Budget checkBudget) throws IOException {
+        HistoryChecking.Request request = new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
+        // A page needs the whole history, and repetitions measure the checker alone.
+        Optional<CheckOutput.Checked> streamed = task.source().stream()
+                .filter(stream -> report == null && repeat == 1)
+                .flatMap(stream -> HistoryChecking.streamed(task.source(), stream, request, task.checker()));
+        if (streamed.isPresent()) {
+            return List.of(streamed.get());
+        }
         List<RecordedHistory> runs = task.source().read();
         Optional<Operation> keyed =
                 independent || (task.checker().isPresent() && !CheckerChoice.isSystemSpecific(plugins(), workload))
@@ -290,12 +298,10 @@ public final class CheckCommand extends Subcommand {
                 ? List.of("Split values into key and value, as with --independent: "
                         + IndependentKeys.describe(keyed.get()))
                 : List.of();
-        HistoryChecking.Request request =
-                new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
         List<CheckOutput.Checked> results = new ArrayList<>();
         for (RecordedHistory run : splitSource.isPresent() ? splitSource.get().read() : runs) {
             try {
-                results.add(new HistoryChecking(task.source(), run, request, notes)
+                results.add(new HistoryChecking(task.source(), Recording.Loaded.of(run), request, notes)
                         .check(task.checker(), independent || splitSource.isPresent()));
             } catch (IllegalArgumentException e) {
                 throw new UsageException(String.valueOf(e.getMessage())); // The options do not fit the guessed model.

@@ -36,7 +36,8 @@ interface CheckOutput {
      * @param path the path as given by the user
      * @param result the checker's result
      * @param millis the checking time in milliseconds; the median if the check was repeated
-     * @param history the checked history
+     * @param operations the number of client invocations
+     * @param history the checked history; empty if it was streamed
      * @param dropped a description of the truncated tail that the reader skipped, if any
      * @param notes the assumptions made and the run's uncaught exceptions, one sentence each
      */
@@ -44,6 +45,7 @@ interface CheckOutput {
             Path path,
             CheckResult result,
             double millis,
+            long operations,
             History history,
             Optional<String> dropped,
             List<String> notes) {
@@ -123,7 +125,7 @@ interface CheckOutput {
         @Override
         public void unreadable(Path path, String message) throws IOException {
             CheckResult unreadable = CheckResult.unknown("reader", message);
-            write(new Checked(path, unreadable, 0, History.of(List.of()), Optional.empty(), List.of()));
+            write(new Checked(path, unreadable, 0, 0, History.of(List.of()), Optional.empty(), List.of()));
         }
 
         private static void write(JsonGenerator generator, Checked checked) throws IOException {
@@ -134,7 +136,7 @@ interface CheckOutput {
             generator.writeStringField("verdict", result.verdict().id());
             generator.writeStringField("reason", result.reason());
             generator.writeNumberField("millis", Math.round(checked.millis() * 1000) / 1000.0);
-            generator.writeNumberField("operations", checked.history().invocations());
+            generator.writeNumberField("operations", checked.operations());
             writeArray(generator, "anomalies", anomalies(result));
             writeArray(generator, "not", listed(result, "not"));
             writeArray(generator, "alsoNot", listed(result, "alsoNot"));

@@ -4,6 +4,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
+import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.plugin.Plugins;
@@ -75,6 +76,11 @@ interface CheckSource {
     /** Reads the history of each run in the source; there is at least one. */
     List<RecordedHistory> read() throws IOException;
 
+    /** Returns the history as a stream, or empty if it can only be loaded. */
+    default Optional<HistoryStream> stream() {
+        return Optional.empty();
+    }
+
     /** Returns notes that were recorded alongside the history, such as uncaught exceptions in the nodes' logs. */
     default List<String> notes() {
         return List.of();
@@ -127,6 +133,13 @@ interface CheckSource {
             return file.equals(INPUT)
                     ? HistoryReader.readRuns(System.in, "standard input", options)
                     : HistoryReader.readRuns(file, options);
+        }
+
+        @Override
+        public Optional<HistoryStream> stream() {
+            return file.equals(INPUT) || !Files.isRegularFile(file)
+                    ? Optional.empty()
+                    : Optional.of(new HistoryStream(() -> Files.newInputStream(file), file.toString(), options));
         }
 
         @Override

@@ -4,16 +4,20 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
+import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -122,7 +126,7 @@ final class CheckerChoice {
     }
 
     /** Runs a workload's checkers on a history, and reports the reason from the checker that determines the verdict. */
-    private record WorkloadChecker(String name, List<Checker> checkers) implements Checker {
+    private record WorkloadChecker(String name, List<Checker> checkers) implements StreamedRecording.Wrapper {
         @Override
         public CheckResult check(History history, Budget budget) {
             History known = HistoryTranslator.translated(history);
@@ -141,8 +145,36 @@ final class CheckerChoice {
                     : atEnd;
         }
 
+        @Override
+        public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+            IncrementalCheck check = StreamedRecording.start(combined(), budget, archive);
+            Set<String> names = new HashSet<>();
+            return IncrementalCheck.decidedAtEnd(
+                    operation -> {
+                        if (HistoryTranslator.isForeign(operation)) {
+                            throw new NotStreamableException("the history must be translated");
+                        }
+                        names.add(operation.f());
+                        check.accept(operation);
+                    },
+                    () -> {
+                        CheckResult result = decisive(check.finish());
+                        if (result.verdict() == Verdict.UNKNOWN && names.contains(HistoryTranslator.ADD)) {
+                            throw new NotStreamableException("the last reads may have to be marked as final");
+                        }
+                        return result;
+                    });
+        }
+
+        private CombinedChecker combined() {
+            return new CombinedChecker(name, checkers, List.of());
+        }
+
         private CheckResult decisive(History history, Budget budget) {
-            CheckResult all = new CombinedChecker(name, checkers, List.of()).check(history, budget);
+            return decisive(combined().check(history, budget));
+        }
+
+        private static CheckResult decisive(CheckResult all) {
             CheckResult decisive = all.parts().stream()
                     .filter(part -> part.verdict() == all.verdict())
                     .findFirst()

@@ -9,10 +9,11 @@ import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.catalog.CheckerOptions.Name;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryStream;
+import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.liveness.Liveness;
+import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.plugin.Plugins;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +33,7 @@ final class HistoryChecking {
 
     private final CheckSource source;
     private final RecordedHistory recorded;
-    private final History history;
+    private final Recording history;
     private final Request request;
     private final List<String> notes;
     private CheckerOptions options;
@@ -54,16 +55,45 @@ final class HistoryChecking {
             Budget budget,
             int repeat) {}
 
-    HistoryChecking(CheckSource source, RecordedHistory recorded, Request request, List<String> notes) {
+    HistoryChecking(CheckSource source, Recording history, Request request, List<String> notes) {
         this.source = source;
-        this.recorded = recorded;
-        this.history = recorded.history();
+        this.recorded = history.recorded();
+        this.history = history;
         this.request = request;
         this.notes = new ArrayList<>(recorded.notes());
         this.notes.addAll(notes);
         this.notes.addAll(source.notes());
         this.options = request.options();
         this.name = request.model() != null ? request.model() : request.workload();
+    }
+
+    /**
+     * Checks a history while reading it. Returns empty if it must be loaded instead.
+     *
+     * @param chosen the checker that the user or the source has chosen; empty to guess one
+     */
+    static Optional<CheckOutput.Checked> streamed(
+            CheckSource source, HistoryStream stream, Request request, Optional<Checker> chosen) {
+        try {
+            StreamedRecording history = new StreamedRecording(stream, chosen.isEmpty());
+            HistoryProfile prefix = history.profile();
+            Optional<ModelGuess> guess = chosen.isEmpty() ? ModelGuess.of(history) : Optional.empty();
+            // The stream rejects values that may include keys, so no checker has to look for them.
+            CheckOutput.Checked checked = new HistoryChecking(source, history, request, List.of()).check(chosen, true);
+            if (!history.complete()) {
+                return Optional.empty();
+            }
+            boolean guessHolds = chosen.isPresent()
+                    || (guess.equals(ModelGuess.of(history))
+                            && prefix.clues().startsWithEmptyString()
+                                    == history.profile().clues().startsWithEmptyString());
+            return Optional.of(
+                    guessHolds
+                            ? checked
+                            : new HistoryChecking(source, history, request, List.of()).check(chosen, true));
+        } catch (NotStreamableException | IllegalArgumentException | UsageException e) {
+            return Optional.empty(); // The options may not fit the model guessed from the first operations.
+        }
     }
 
     /**
@@ -74,7 +104,14 @@ final class HistoryChecking {
      */
     CheckOutput.Checked check(Optional<Checker> chosen, boolean keysSplit) {
         CheckResult result = result(chosen, keysSplit);
-        return new CheckOutput.Checked(source.path(), result, millis, history, recorded.dropped(), notes);
+        return new CheckOutput.Checked(
+                source.path(),
+                result,
+                millis,
+                history.profile().invocations(),
+                recorded.history(),
+                history.recorded().dropped(),
+                notes);
     }
 
     private CheckResult result(Optional<Checker> chosen, boolean keysSplit) {
@@ -83,18 +120,18 @@ final class HistoryChecking {
         }
         boolean guessed = chosen.isEmpty();
         if (guessed && !guess()) {
-            return CheckResult.unknown("reader", ModelFit.noModel(history));
+            return CheckResult.unknown("reader", ModelFit.noModel(history.profile()));
         }
         boolean plain = source instanceof CheckSource.PlainFile;
         if (plain) {
             applyFormatDefaults();
         }
         Checker checker = plain ? checker(options) : chosen.orElseThrow();
-        CheckResult result = Liveness.require(timed(keysSplit ? checker : new IndependentKeys(checker)), history);
+        CheckResult result = history.requireProgress(timed(keysSplit ? checker : new IndependentKeys(checker)));
         if (!plain) {
             return result;
         }
-        Optional<String> unknownOperations = ModelFit.unknownOperations(modelOf(result), history);
+        Optional<String> unknownOperations = ModelFit.unknownOperations(modelOf(result), history.profile());
         if (unknownOperations.isPresent() && (guessed || result.verdict() == Verdict.UNKNOWN)) {
             return CheckResult.unknown(result.checker(), unknownOperations.get());
         }
@@ -125,8 +162,9 @@ final class HistoryChecking {
             return false;
         }
         name = guess.name();
-        boolean empty =
-                options.initial() == null && recorded.initial() == null && ModelGuess.startsWithEmptyString(history);
+        boolean empty = options.initial() == null
+                && recorded.initial() == null
+                && history.profile().clues().startsWithEmptyString();
         options = empty ? options.withInitial("") : options;
         notes.add("Assumed --model " + name + (empty ? " --initial '\"\"'" : "") + ": " + guess.reason());
         return true;
@@ -158,9 +196,9 @@ final class HistoryChecking {
         double[] times = new double[repeat];
         CheckResult worst = null;
         for (int i = 0; i < repeat; i++) {
-            long start = System.nanoTime();
-            CheckResult result = CombinedChecker.checkSafely(checker, history, request.budget());
-            times[i] = (System.nanoTime() - start) / 1e6;
+            Recording.Timed timed = history.check(checker, request.budget());
+            CheckResult result = timed.result();
+            times[i] = timed.millis();
             worst = worst == null || result.verdict().compareTo(worst.verdict()) > 0 ? result : worst;
         }
         Arrays.sort(times);
@@ -205,9 +243,7 @@ final class HistoryChecking {
         if (invalid.details().get("anomalies") instanceof Map<?, ?> found
                 && found.keySet().equals(Set.of("negative-balance"))) {
             Checker lenient = checker(options.withNegativeBalances(true));
-            return CombinedChecker.checkSafely(lenient, history, request.budget())
-                                    .verdict()
-                            == Verdict.VALID
+            return history.check(lenient, request.budget()).result().verdict() == Verdict.VALID
                     ? Optional.of("valid with --negative-balances, if overdrafts are allowed")
                     : Optional.empty();
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryTranslator {
     private static final String FINAL = "final";
-    private static final String ADD = "add";
+    static final String ADD = "add";
     private static final String SEND = "send";
     private static final String POLL = "poll";
 
@@ -51,6 +51,14 @@ final class HistoryTranslator {
             }
         }
         return foreign ? History.of(translated) : history;
+    }
+
+    /** Returns whether {@link #translated} changes a history with this operation. */
+    static boolean isForeign(Operation operation) {
+        return operation.ofClient()
+                && (operation.f().equals("broadcast")
+                        || (operation.f().equals("echo") && operation.value() instanceof Map<?, ?>)
+                        || !KafkaTransactions.steps(operation.value()).isEmpty());
     }
 
     private static Operation with(Operation operation, int process, String f, @Nullable Object value) {
@@ -103,6 +111,10 @@ final class HistoryTranslator {
                     operation.value() == null && operation.type() != Operation.Type.INVOKE && pair != History.NONE
                             ? history.get(pair).value()
                             : operation.value();
+            return steps(value);
+        }
+
+        private static List<List<?>> steps(@Nullable Object value) {
             List<List<?>> steps = new ArrayList<>();
             for (Object each : value instanceof List<?> list ? list : List.of()) {
                 if (!(each instanceof List<?> step)

@@ -58,6 +58,11 @@ record IndependentKeys(Checker checker) implements Checker {
                 .findFirst();
     }
 
+    /** Returns whether {@link #keyed} can return this operation. */
+    static boolean mayHoldKey(Operation operation) {
+        return holdsKey(operation, true);
+    }
+
     private static boolean holdsKey(Operation operation, boolean considerCas) {
         if (!operation.ofClient()
                 || operation.type() != Operation.Type.INVOKE

@@ -4,7 +4,6 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.harness.commands.console.UsageException;
@@ -31,7 +30,7 @@ final class InitialValueHint {
      *
      * @param checkerFactory creates the checker for a given initial value
      */
-    static Optional<String> hint(Function<Object, Checker> checkerFactory, History history, Budget budget) {
+    static Optional<String> hint(Function<Object, Checker> checkerFactory, Recording history, Budget budget) {
         return of(history)
                 .filter(value -> valid(checkerFactory, value, history, budget))
                 .map(value -> "valid with --initial '" + OperationJson.text(value)
@@ -39,30 +38,28 @@ final class InitialValueHint {
     }
 
     private static boolean valid(
-            Function<Object, Checker> checkerFactory, Object value, History history, Budget budget) {
+            Function<Object, Checker> checkerFactory, Object value, Recording history, Budget budget) {
         try {
-            return CombinedChecker.checkSafely(checkerFactory.apply(value), history, budget)
-                            .verdict()
-                    == Verdict.VALID;
+            return history.check(checkerFactory.apply(value), budget).result().verdict() == Verdict.VALID;
         } catch (IllegalArgumentException | UsageException e) {
             return false; // the checker does not accept this initial value
         }
     }
 
     /** Returns the value that every key had when it was read before its first update, or empty if the keys disagree. */
-    private static Optional<Object> of(History history) {
+    private static Optional<Object> of(Recording history) {
         Map<@Nullable Object, @Nullable Object> firstReads = new HashMap<>();
         Set<@Nullable Object> changed = new HashSet<>();
-        for (Operation operation : history.operations()) {
+        history.forEach(operation -> {
             if (!operation.ofClient()) {
-                continue;
+                return;
             }
             if (!READS.contains(operation.f())) {
                 changed.add(operation.key());
             } else if (operation.type() == Operation.Type.OK && !changed.contains(operation.key())) {
                 firstReads.putIfAbsent(operation.key(), operation.value());
             }
-        }
+        });
         Set<@Nullable Object> values = new HashSet<>(firstReads.values());
         Object only = values.size() == 1 ? values.iterator().next() : null;
         return only instanceof Collection<?> list && list.isEmpty() ? Optional.empty() : Optional.ofNullable(only);

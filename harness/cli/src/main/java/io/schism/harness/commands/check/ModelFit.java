@@ -2,8 +2,8 @@ package io.schism.harness.commands.check;
 
 import static java.util.Map.entry;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,30 +46,14 @@ final class ModelFit {
 
     private ModelFit() {}
 
-    /** Returns the names of the client operations that may have taken effect. */
-    private static SortedSet<String> names(History history) {
-        Set<String> names = new HashSet<>();
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (operation.type() != Operation.Type.INVOKE || !operation.ofClient() || names.contains(operation.f())) {
-                continue;
-            }
-            int pair = history.pairOf(i);
-            if (pair == History.NONE || history.get(pair).type() != Operation.Type.FAIL) {
-                names.add(operation.f());
-            }
-        }
-        return new TreeSet<>(names);
-    }
-
     private static String listed(SortedSet<String> names) {
         return names.stream().limit(MAX_SHOWN).collect(Collectors.joining(", "))
                 + (names.size() > MAX_SHOWN ? ", …" : "");
     }
 
     /** Returns the message that explains why no model could be inferred from the history. */
-    static String noModel(History history) {
-        SortedSet<String> names = names(history);
+    static String noModel(HistoryProfile history) {
+        SortedSet<String> names = history.names();
         return names.isEmpty()
                 ? "no client operation succeeded, so there is nothing to check"
                 : "cannot infer a model from the operations (" + listed(names) + "); specify --model or --workload"
@@ -78,12 +62,12 @@ final class ModelFit {
     }
 
     /** Describes the operations that the checker of this name does not know, if there are any. */
-    static Optional<String> unknownOperations(String checker, History history) {
+    static Optional<String> unknownOperations(String checker, HistoryProfile history) {
         List<String> known = OPERATIONS.get(checker);
         if (known == null) {
             return Optional.empty();
         }
-        SortedSet<String> unknown = names(history);
+        SortedSet<String> unknown = history.names();
         unknown.removeAll(known);
         return unknown.isEmpty()
                 ? Optional.empty()
@@ -100,7 +84,7 @@ final class ModelFit {
      * Describes a history in which no read returns the type of value that is written, as when responses are wrapped in
      * a map. Empty if the types match.
      */
-    static Optional<String> shapeMismatch(String checker, History history) {
+    static Optional<String> shapeMismatch(String checker, Recording history) {
         boolean set = checker.equals("set-full");
         if (!set && !REGISTERS.contains(checker)) {
             return Optional.empty();
@@ -108,23 +92,27 @@ final class ModelFit {
         Set<String> written = new TreeSet<>();
         Set<String> read = new TreeSet<>();
         Set<String> names = new HashSet<>();
-        boolean empty = false;
-        for (Operation operation : history.operations()) {
+        Set<String> withEmptyString = new HashSet<>();
+        history.forEach(operation -> {
             Object value = operation.value();
             names.add(operation.f());
             if (!operation.ofClient() || value == null) {
-                continue;
+                return;
             }
             if (operation.type() == Operation.Type.INVOKE && WRITES.contains(operation.f())) {
                 written.add(kind(value));
             } else if (operation.type() == Operation.Type.OK && READS.contains(operation.f())) {
-                empty |= value.equals("");
                 for (Object each : set && value instanceof List<?> elements ? elements : List.of(value)) {
                     read.add(each == null ? "nulls" : kind(each));
                 }
             }
-        }
-        if (empty && names.contains("delete") && history.operations().stream().noneMatch(ModelFit::writesEmpty)) {
+            if (value.equals("") && (operation.type() == Operation.Type.OK || WRITES.contains(operation.f()))) {
+                withEmptyString.add(operation.f());
+            }
+        });
+        if (names.contains("delete")
+                && !Collections.disjoint(withEmptyString, READS)
+                && Collections.disjoint(withEmptyString, WRITES)) {
             return Optional.of(
                     "reads return \"\", but a deleted key is null in " + checker + "; record null for a missing key");
         }
@@ -133,10 +121,6 @@ final class ModelFit {
                 : Optional.of(
                         String.join(" and ", written) + " are written, but reads return " + String.join(" and ", read)
                                 + "; convert the values, or specify --model to check them as they are");
-    }
-
-    private static boolean writesEmpty(Operation operation) {
-        return WRITES.contains(operation.f()) && "".equals(operation.value());
     }
 
     private static String kind(Object value) {

@@ -1,6 +1,5 @@
 package io.schism.harness.commands.check;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,47 +41,66 @@ record ModelGuess(String name, String reason) {
     private static final Map<String, Integer> STEPS =
             Map.of("append", 3, "r", 3, "w", 3, "read", 3, "write", 3, "send", 3, "poll", 2);
 
-    /** Returns the inferred model, or empty if none matches. */
-    static Optional<ModelGuess> of(History history) {
-        Set<String> names = new TreeSet<>();
-        Set<String> steps = new TreeSet<>();
-        Object read = null;
-        boolean store = false;
-        boolean lists = false;
-        boolean versions = false;
-        boolean last = false;
-        for (Operation operation : history.operations()) {
-            if (!operation.ofClient()) {
-                continue;
-            }
+    /** The names and value shapes among the client operations of a history. Not thread-safe. */
+    static final class Clues {
+        private final Set<String> names = new HashSet<>();
+        private final Set<String> steps = new TreeSet<>();
+        private @Nullable Object read;
+        private boolean store;
+        private boolean lists;
+        private boolean versions;
+        private boolean last;
+        private boolean getsEmpty;
+        private boolean getsNull;
+
+        void accept(Operation operation) {
+            Object value = operation.value();
+            boolean ok = operation.type() == Operation.Type.OK;
             names.add(operation.f());
-            stepsOf(operation.value(), steps);
-            store |= operation.value() instanceof Map<?, ?> request && request.get("key") instanceof String;
-            lists |= operation.f().equals("write") && operation.value() instanceof List<?>;
-            versions |= operation.f().equals("read") && IndependentKeys.VERSIONED_READ.equals(operation.value());
-            last |= operation.f().equals("read") && "final".equals(operation.value());
-            boolean successfulRead = operation.f().equals("read") && operation.type() == Operation.Type.OK;
-            read = successfulRead && operation.value() != null ? operation.value() : read;
+            stepsOf(value, steps);
+            store |= value instanceof Map<?, ?> request && request.get("key") instanceof String;
+            lists |= operation.f().equals("write") && value instanceof List<?>;
+            if (value != null && operation.f().equals("read")) {
+                versions |= IndependentKeys.VERSIONED_READ.equals(value);
+                last |= "final".equals(value);
+                read = ok ? value : read;
+            } else if (ok && operation.f().equals("get")) {
+                getsEmpty |= "".equals(value);
+                getsNull |= value == null;
+            }
         }
+
+        /** Returns whether unwritten keys read as the empty string, as is common in Go programs. */
+        boolean startsWithEmptyString() {
+            return getsEmpty && !getsNull;
+        }
+    }
+
+    /** Returns the inferred model, or empty if none matches. */
+    static Optional<ModelGuess> of(Recording history) {
+        Clues clues = history.profile().clues();
+        Set<String> names = new TreeSet<>(clues.names);
+        Set<String> steps = clues.steps;
+        Object read = clues.read;
         if (!steps.isEmpty()) {
             return ofSteps(steps, names);
         }
-        if (store && (names.contains("put") || names.contains("changes"))) {
+        if (clues.store && (names.contains("put") || names.contains("changes"))) {
             return Optional.of(new ModelGuess("store", "requests have keys and options"));
         }
-        if (names.contains("add") && last && read instanceof Long) {
+        if (names.contains("add") && clues.last && read instanceof Long) {
             return Optional.of(new ModelGuess("pn-counter", "the history adds numbers and has final reads"));
         }
         if (names.contains("add")) {
             return Optional.of(ofAdditions(history, names, read));
         }
-        if (versions) {
+        if (clues.versions) {
             return Optional.of(new ModelGuess("versioned-register", "reads are invoked with [nil nil]"));
         }
         if (read instanceof Map<?, ?> && !names.contains("write")) {
             return Optional.of(new ModelGuess("bank", "reads return a map of balances"));
         }
-        if (read instanceof List<?> && names.contains("write") && !lists) {
+        if (read instanceof List<?> && names.contains("write") && !clues.lists) {
             return Optional.empty(); // reads return lists, but no list is written
         }
         return MODELS_BY_OPERATIONS.stream()
@@ -97,7 +115,7 @@ record ModelGuess(String name, String reason) {
     /**
      * Distinguishes a set from a counter: by the values that reads return, or else by whether a number is added twice.
      */
-    private static ModelGuess ofAdditions(History history, Set<String> names, @Nullable Object read) {
+    private static ModelGuess ofAdditions(Recording history, Set<String> names, @Nullable Object read) {
         if (names.contains("remove") || names.contains("contains")) {
             return new ModelGuess("set", "the operations are " + String.join(", ", names));
         }
@@ -107,24 +125,14 @@ record ModelGuess(String name, String reason) {
                     : new ModelGuess("counter", "the history has adds, and reads return a single value");
         }
         List<@Nullable Object> added = new ArrayList<>();
-        history.operations().stream()
-                .filter(operation -> operation.f().equals("add") && operation.type() == Operation.Type.INVOKE)
-                .forEach(operation -> added.add(operation.value()));
+        history.forEach(operation -> {
+            if (operation.f().equals("add") && operation.type() == Operation.Type.INVOKE) {
+                added.add(operation.value());
+            }
+        });
         return !added.contains(null) && new HashSet<>(added).size() == added.size()
                 ? new ModelGuess("set-full", "every add has a distinct value")
                 : new ModelGuess("counter", "the values of adds are repeated or missing");
-    }
-
-    /** Returns whether unwritten keys read as the empty string, as is common in Go programs. */
-    static boolean startsWithEmptyString(History history) {
-        boolean empty = false;
-        boolean unset = false;
-        for (Operation operation : history.operations()) {
-            boolean found = operation.f().equals("get") && operation.type() == Operation.Type.OK;
-            empty |= found && "".equals(operation.value());
-            unset |= found && operation.value() == null;
-        }
-        return empty && !unset;
     }
 
     private static Optional<ModelGuess> ofSteps(Set<String> steps, Set<String> names) {

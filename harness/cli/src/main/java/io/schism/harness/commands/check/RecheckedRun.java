@@ -3,14 +3,17 @@ package io.schism.harness.commands.check;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param original the run's original result
  * @param sameGuarantees whether the checker checks the same guarantees as the original run
  */
-record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantees) implements Checker {
+record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantees)
+        implements StreamedRecording.Wrapper {
     @Override
     public String name() {
         return checker.name();
@@ -29,13 +33,31 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        CheckResult now = checker.check(history, budget);
+        return compared(
+                checker.check(history, budget),
+                history.operations().stream().filter(Operation::ofClient).count());
+    }
+
+    @Override
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        IncrementalCheck check = StreamedRecording.start(checker, budget, archive);
+        LongAdder lines = new LongAdder();
+        return IncrementalCheck.decidedAtEnd(
+                operation -> {
+                    lines.add(operation.ofClient() ? 1 : 0);
+                    check.accept(operation);
+                },
+                () -> compared(check.finish(), lines.sum()));
+    }
+
+    /** Compares the new result with the original, given the number of client operations in the history. */
+    private CheckResult compared(CheckResult now, long lines) {
         if (now.verdict() == Verdict.INVALID) {
             return now;
         }
         boolean violated = original.verdict() == Verdict.INVALID;
         String found = violated ? "the run was invalid (" + original.reason() + ")" : "";
-        Optional<String> lost = lost(history);
+        Optional<String> lost = lost(lines);
         if (lost.isPresent()) {
             return withUnknown(now, lost.get() + (violated ? "; " + found : ""));
         }
@@ -55,14 +77,13 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
      * Describes how much of the history is missing according to the run's statistics. Empty if the history is complete
      * or there are no statistics.
      */
-    private Optional<String> lost(History history) {
+    private Optional<String> lost(long left) {
         Map<?, ?> statistics = original.parts().stream()
                 .filter(part -> part.checker().equals("statistics"))
                 .<Map<?, ?>>map(CheckResult::details)
                 .findFirst()
                 .orElse(Map.of());
         long lines = lines(statistics);
-        long left = history.operations().stream().filter(Operation::ofClient).count();
         return left >= lines
                 ? Optional.empty()
                 : Optional.of(

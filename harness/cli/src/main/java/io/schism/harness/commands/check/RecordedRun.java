@@ -6,6 +6,7 @@ import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
+import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.replica.ReplicaConsistency;
@@ -68,6 +69,12 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     @Override
     public List<RecordedHistory> read() throws IOException {
         return HistoryReader.readRuns(run.historyFile(), options);
+    }
+
+    @Override
+    public Optional<HistoryStream> stream() {
+        return Optional.of(new HistoryStream(
+                () -> Files.newInputStream(run.historyFile()), run.historyFile().toString(), options));
     }
 
     @Override
