@@ -160,7 +160,7 @@ final class JsonBlocks implements AutoCloseable {
             if (e.getCause() instanceof Error error) {
                 throw error;
             }
-            throw new IOException(e.getCause().getMessage(), e.getCause());
+            throw new IOException(e.getCause());
         }
     }
 

@@ -277,7 +277,8 @@ public final class CheckCommand extends Subcommand {
 
     /** Checks every run in the source. */
     private List<CheckOutput.Checked> checked(Task task, Budget checkBudget) throws IOException {
-        HistoryChecking.Request request = new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
+        HistoryChecking.Request request =
+                new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
         // A page needs the whole history, and repetitions measure the checker alone.
         Optional<CheckOutput.Checked> streamed = task.source().stream()
                 .filter(stream -> report == null && repeat == 1)
