@@ -248,12 +248,11 @@ final class KeyCheck {
         return true;
     }
 
-    /** Returns the outcome of the window, or null if it needs too many configurations. */
+    /** Returns the outcome of the window, or null if it needs too many configurations or the time is up. */
     private Window.@Nullable Outcome attempt(Window window, boolean register, BudgetMeter meter) {
         try {
             return window.search(greedy, !register, meter.share(1));
         } catch (BudgetExceededException e) {
-            meter.checkTime();
             return null;
         }
     }

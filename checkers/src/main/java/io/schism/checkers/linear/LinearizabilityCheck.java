@@ -145,13 +145,16 @@ final class LinearizabilityCheck implements IncrementalCheck {
                 .forEach(call -> openByKey
                         .computeIfAbsent(call.invocation.key(), key -> new ArrayList<>())
                         .add(call));
+        // Some keys are much faster to check as a whole, so half of the time is left for that.
+        BudgetMeter windows =
+                BudgetMeter.start(budget.withTime(budget.time().dividedBy(2).plusNanos(1)), spent);
         forEach(queue, (key, meter) -> {
             List<Open> calls = openByKey.getOrDefault(key.key, List.of());
             long cut = Call.NEVER;
             for (Open call : calls) {
                 cut = Math.min(cut, call.position);
             }
-            key.advance(cut, shared, meter);
+            key.advance(cut, shared, windows);
             if (probe && key.is(Status.BUFFERED)) {
                 probe(key, calls, meter);
             }
