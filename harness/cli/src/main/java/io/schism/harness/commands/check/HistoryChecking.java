@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.catalog.CheckerOptions.Name;

@@ -2,7 +2,6 @@ package io.schism.harness.commands.check;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
