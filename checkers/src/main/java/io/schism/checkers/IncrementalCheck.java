@@ -19,8 +19,9 @@ public interface IncrementalCheck {
 
     /**
      * Returns whether the operations so far contain a violation that no later operation can explain. Once this returns
-     * true, {@link #finish} returns {@link Verdict#INVALID}. May catch up on deferred work, so call it a few times per
-     * second at most.
+     * true, {@link #finish} returns {@link Verdict#INVALID}, unless a later operation breaks an assumption of the
+     * checker, for example by calling an unsupported function. May catch up on deferred work, so call it a few times
+     * per second at most.
      */
     boolean violated();
 

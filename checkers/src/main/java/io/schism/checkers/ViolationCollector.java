@@ -1,7 +1,7 @@
 package io.schism.checkers;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,6 +26,7 @@ public final class ViolationCollector {
     private @Nullable String undecidable;
     private @Nullable String unsupported;
     private @Nullable Object key;
+    private boolean marked;
 
     /**
      * Creates an empty collector that keeps the default amount of evidence.
@@ -115,24 +116,33 @@ public final class ViolationCollector {
     }
 
     /**
-     * Records the operation at the given history index if it invokes a function that the checker does not support,
-     * unless the call failed. Such a call may have had any effect, so if the checker also finds a violation, the
-     * verdict is unknown instead of invalid.
+     * Records a call to a function that the checker does not support, unless the call failed. Such a call may have had
+     * any effect, so if the checker also finds a violation, the verdict is unknown instead of invalid.
      *
      * @param supportedFunctions the functions ({@code f}) that the checker supports
      */
-    public void unsupported(History history, int index, Set<String> supportedFunctions) {
-        Operation operation = history.get(index);
-        int pair = history.pairOf(index);
-        boolean failed = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
+    public void unsupported(OperationPair call, Set<String> supportedFunctions) {
         if (unsupported == null
-                && operation.ofClient()
-                && operation.type() == Operation.Type.INVOKE
-                && !failed
-                && !supportedFunctions.contains(operation.f())) {
-            unsupported = prefix(operation) + "its effect is unknown, because this checker supports only "
+                && call.outcome() != Operation.Type.FAIL
+                && !supportedFunctions.contains(call.invocation().f())) {
+            unsupported = prefix(call.invocation()) + "its effect is unknown, because this checker supports only "
                     + supportedFunctions.stream().sorted().collect(Collectors.joining(", "));
         }
+    }
+
+    /** Records that a violation is certain, and will be {@linkplain #add added} before the result is built. */
+    public void markViolated() {
+        marked = true;
+    }
+
+    /** Returns whether the result would be invalid if the history ended now. */
+    public boolean violated() {
+        return (marked || !counts.isEmpty()) && undecidable == null && unsupported == null;
+    }
+
+    /** Returns whether the next violation of an anomaly would be kept as evidence, rather than only counted. */
+    public boolean keepsEvidence(String title) {
+        return count(title) < evidencePerAnomaly;
     }
 
     private static String prefix(Operation operation) {

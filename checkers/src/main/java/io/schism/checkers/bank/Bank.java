@@ -2,17 +2,25 @@ package io.schism.checkers.bank;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  * last transfer returned the balances that the transfers imply; earlier reads may be stale.
  *
  * <p>If the initial balances are unknown, the first read is the baseline. Reads that disagree are then a violation, but
- * an error common to all reads is not detected. Runs in linear time and ignores the budget.
+ * an error common to all reads is not detected. Incremental; retains the bounds of each balance, and the transfers
+ * since the last correct read. Ignores the budget.
  */
-public final class Bank implements Checker {
+public final class Bank implements IncrementalChecker {
     private static final String NAME = "bank";
     private static final Set<String> OPERATIONS = Set.of("transfer", "read");
 
@@ -63,32 +72,60 @@ public final class Bank implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
-        Reads reads = new Reads(history, findings, initial.map(Baseline::of).orElse(null), negativeBalances);
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            findings.unsupported(history, i, OPERATIONS);
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check();
+    }
+
+    private final class Check extends PairedCheck {
+        private final Reads reads;
+        private final FinalBalances finalBalances = new FinalBalances();
+
+        Check() {
+            super(new ViolationCollector(NAME));
+            reads = new Reads(findings, initial.map(Baseline::of).orElse(null), negativeBalances);
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            findings.unsupported(call, OPERATIONS);
             findings.requireSingleKey(operation);
-            if (operation.ofClient() && operation.f().equals("read") && operation.type() == Operation.Type.OK) {
-                reads.accept(List.of(history.get(history.pairOf(i)), operation));
+            boolean invocation = operation.type() == Operation.Type.INVOKE;
+            if (operation.f().equals("transfer")) {
+                finalBalances.restart(operation);
+                if (invocation && call.outcome() != Operation.Type.FAIL) {
+                    finalBalances.transfer(call, reads.baseline != null);
+                    reads.transfer(call);
+                }
+            } else if (operation.f().equals("read") && call.outcome() == Operation.Type.OK) {
+                if (invocation) {
+                    reads.inFlight.add(operation.index());
+                    return;
+                }
+                reads.accept(call.operations());
+                if (reads.baseline != null) {
+                    finalBalances.read(call, reads.baseline);
+                }
             }
         }
-        // Without configured initial balances, the first read is the baseline. If the totals of the reads disagree,
-        // that read may be the wrong one, so do not derive the final balances from it.
-        if (reads.baseline != null && (initial.isPresent() || reads.lowest == reads.highest)) {
-            new FinalBalances(history, reads.baseline).collectViolations(findings);
+
+        @Override
+        protected CheckResult result() {
+            // Without configured initial balances, the first read is the baseline. If the totals of the reads disagree,
+            // that read may be the wrong one, so do not derive the final balances from it.
+            if (reads.baseline != null && (initial.isPresent() || reads.lowest == reads.highest)) {
+                finalBalances.collectViolations(findings, reads.baseline.from());
+            }
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("reads", reads.count);
+            details.put("total", reads.baseline == null ? null : reads.baseline.total());
+            details.put("lowestTotal", reads.count == 0 ? null : reads.lowest);
+            details.put("highestTotal", reads.count == 0 ? null : reads.highest);
+            return findings.result(
+                    details,
+                    reads.count == 0 ? "no read of the accounts succeeded" : null,
+                    Formats.count(reads.count, "read") + " matched "
+                            + (initial.isPresent() ? "the initial total" : "the total of the first read"));
         }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("reads", reads.count);
-        details.put("total", reads.baseline == null ? null : reads.baseline.total());
-        details.put("lowestTotal", reads.count == 0 ? null : reads.lowest);
-        details.put("highestTotal", reads.count == 0 ? null : reads.highest);
-        return findings.result(
-                details,
-                reads.count == 0 ? "no read of the accounts succeeded" : null,
-                Formats.count(reads.count, "read") + " matched "
-                        + (initial.isPresent() ? "the initial total" : "the total of the first read"));
     }
 
     /**
@@ -121,79 +158,51 @@ public final class Bank implements Checker {
 
     /** Bounds each account's final balance from the transfers, and checks the final reads against those bounds. */
     private static final class FinalBalances {
-        private final History history;
-        private final Map<String, Long> lowerBounds;
-        private final Map<String, Long> upperBounds;
-        private final List<Operation> firstRead;
-        private int lastTransfer = History.NONE;
+        /** The lowest and highest possible change of each balance. */
+        private final Map<String, Long> lowestChanges = new HashMap<>();
 
-        FinalBalances(History history, Baseline start) {
-            this.history = history;
-            this.firstRead = start.from();
-            this.lowerBounds = new LinkedHashMap<>(start.balances());
-            this.upperBounds = new LinkedHashMap<>(start.balances());
-            int baselineIndex = start.from().isEmpty()
-                    ? History.NONE
-                    : history.operations().indexOf(start.from().get(0));
-            for (int i = 0; i < history.size(); i++) {
-                Operation operation = history.get(i);
-                if (operation.ofClient() && operation.f().equals("transfer")) {
-                    lastTransfer = i;
-                    if (operation.type() == Operation.Type.INVOKE) {
-                        transfer(i, baselineIndex);
-                    }
-                }
-            }
+        private final Map<String, Long> highestChanges = new HashMap<>();
+        private boolean unbounded;
+        private long lastTransfer = -1;
+        /** The last read invoked after the last transfer, unless an earlier one was correct, and what is wrong with it. */
+        private List<Operation> last = List.of();
+
+        private @Nullable String wrong;
+
+        /** Records the invocation or completion of a transfer, so that no earlier read is a final one. */
+        void restart(Operation transfer) {
+            lastTransfer = transfer.index();
+            last = List.of();
+            wrong = null;
         }
 
-        private void transfer(int index, int baselineIndex) {
-            int pair = history.pairOf(index);
-            Operation.Type outcome = pair == History.NONE
-                    ? Operation.Type.INFO
-                    : history.get(pair).type();
-            if (outcome == Operation.Type.FAIL) {
-                return;
-            }
+        void transfer(OperationPair call, boolean afterBaseline) {
             // Only a transfer invoked after the baseline read completed is certain to change the baseline balances. The
             // read may be stale, so it may or may not include any earlier transfer.
-            boolean certain = outcome == Operation.Type.OK
-                    && (baselineIndex == History.NONE || index > history.pairOf(baselineIndex));
-            if (history.get(index).value() instanceof Map<?, ?> value && value.get("amount") instanceof Long amount) {
+            boolean certain = call.outcome() == Operation.Type.OK && afterBaseline;
+            if (call.invocation().value() instanceof Map<?, ?> value && value.get("amount") instanceof Long amount) {
                 move(String.valueOf(value.get("from")), -amount, certain);
                 move(String.valueOf(value.get("to")), amount, certain);
             } else {
-                lowerBounds.clear(); // The amount is unknown, so no balance can be bounded.
+                unbounded = true; // The amount is unknown, so no balance can be bounded.
             }
         }
 
         private void move(String account, long amount, boolean certain) {
-            lowerBounds.computeIfPresent(
-                    account, (name, balance) -> balance + (certain ? amount : Math.min(0, amount)));
-            upperBounds.computeIfPresent(
-                    account, (name, balance) -> balance + (certain ? amount : Math.max(0, amount)));
+            lowestChanges.merge(account, certain ? amount : Math.min(0, amount), Long::sum);
+            highestChanges.merge(account, certain ? amount : Math.max(0, amount), Long::sum);
         }
 
-        void collectViolations(ViolationCollector findings) {
-            List<Operation> last = List.of();
-            String wrong = null;
-            if (lastTransfer == History.NONE) {
-                return; // The history has no transfers.
+        void read(OperationPair read, Baseline start) {
+            Map<?, ?> balances = accounts(read.response().value());
+            boolean afterTransfers = lastTransfer >= 0 && read.invocation().index() > lastTransfer;
+            if (balances != null && afterTransfers && !unbounded && (last.isEmpty() || wrong != null)) {
+                wrong = wrong(balances, start);
+                last = read.operations();
             }
-            for (int i = lastTransfer + 1; i < history.size(); i++) {
-                Operation read = history.get(i);
-                if (!read.f().equals("read") || read.type() != Operation.Type.OK || history.pairOf(i) < lastTransfer) {
-                    continue;
-                }
-                Map<?, ?> balances = accounts(read.value());
-                if (balances == null) {
-                    continue;
-                }
-                wrong = wrong(balances);
-                last = List.of(history.get(history.pairOf(i)), read);
-                if (wrong == null) {
-                    return;
-                }
-            }
+        }
+
+        void collectViolations(ViolationCollector findings, List<Operation> firstRead) {
             if (wrong != null) {
                 findings.add(
                         "wrong-balance",
@@ -206,15 +215,17 @@ public final class Bank implements Checker {
             }
         }
 
-        private @Nullable String wrong(Map<?, ?> balances) {
+        private @Nullable String wrong(Map<?, ?> balances, Baseline start) {
             for (Map.Entry<?, ?> entry : balances.entrySet()) {
-                Long low = lowerBounds.get(String.valueOf(entry.getKey()));
-                Long high = upperBounds.get(String.valueOf(entry.getKey()));
-                if (low != null
-                        && high != null
-                        && entry.getValue() instanceof Long balance
-                        && (balance < low || balance > high)) {
-                    String bound = low.equals(high) ? "" : balance < low ? "at least " : "at most ";
+                String account = String.valueOf(entry.getKey());
+                Long before = start.balances().get(account);
+                if (before == null || !(entry.getValue() instanceof Long balance)) {
+                    continue;
+                }
+                long low = before + lowestChanges.getOrDefault(account, 0L);
+                long high = before + highestChanges.getOrDefault(account, 0L);
+                if (balance < low || balance > high) {
+                    String bound = low == high ? "" : balance < low ? "at least " : "at most ";
                     return balance + " for account " + entry.getKey() + ", but the transfers imply " + bound
                             + (balance < low ? low : high);
                 }
@@ -224,7 +235,6 @@ public final class Bank implements Checker {
     }
 
     private static final class Reads {
-        private final History history;
         private final ViolationCollector findings;
         private final boolean negativeBalances;
         private @Nullable Baseline baseline;
@@ -232,15 +242,26 @@ public final class Bank implements Checker {
         private long lowest = Long.MAX_VALUE;
         private long highest = Long.MIN_VALUE;
         private @Nullable Baseline lastCorrect;
+        /** The indexes of the invocations of the successful reads that have not yet completed. */
+        private final NavigableSet<Long> inFlight = new TreeSet<>();
+        /** The transfers that may explain the first wrong total, in the order of their invocations. */
+        private final Deque<OperationPair> transfers = new ArrayDeque<>();
 
-        Reads(History history, ViolationCollector findings, @Nullable Baseline baseline, boolean negativeBalances) {
+        Reads(ViolationCollector findings, @Nullable Baseline baseline, boolean negativeBalances) {
             this.negativeBalances = negativeBalances;
-            this.history = history;
             this.findings = findings;
             this.baseline = baseline;
         }
 
+        void transfer(OperationPair call) {
+            if (findings.count("wrong-total") == 0) {
+                transfers.add(call);
+            }
+        }
+
         void accept(List<Operation> read) {
+            long oldest = inFlight.first();
+            inFlight.remove(read.get(0).index());
             Operation completion = read.get(1);
             Map<?, ?> map = accounts(completion.value());
             if (map == null) {
@@ -260,6 +281,9 @@ public final class Bank implements Checker {
                 baseline = new Baseline(balances, total, read);
             }
             compare(read, balances, total, baseline);
+            while (total == baseline.total() && !transfers.isEmpty() && Mismatch.end(transfers.element()) < oldest) {
+                transfers.remove();
+            }
         }
 
         /** Returns the integer balances of a read, and reports each balance that is null or not an integer. */
@@ -335,7 +359,7 @@ public final class Bank implements Checker {
                 return;
             }
             Baseline correct = lastCorrect == null ? expected : lastCorrect;
-            Mismatch mismatch = new Mismatch(history, correct.from(), correct.balances(), read, balances);
+            Mismatch mismatch = new Mismatch(transfers, correct.from(), correct.balances(), read, balances);
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("total", total);
             details.put("expected", expected.total());

@@ -2,14 +2,16 @@ package io.schism.checkers.bank;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +20,7 @@ import java.util.Set;
  * Checks a {@link Bank} whose total is known but whose initial balances are not, as with Jepsen's
  * {@code :total-amount}. Every read must add up to the total; the other rules are those of {@link Bank}. Thread-safe.
  */
-public final class BankTotal implements Checker {
+public final class BankTotal implements IncrementalChecker {
     private static final Set<String> OPERATIONS = Set.of("transfer", "read");
 
     private final long total;
@@ -41,19 +43,29 @@ public final class BankTotal implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(name());
-        for (int i = 0; i < history.size(); i++) {
-            Operation read = history.get(i);
-            findings.unsupported(history, i, OPERATIONS);
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check(budget, archive);
+    }
+
+    private final class Check extends PairedCheck {
+        private final IncrementalCheck rest;
+
+        Check(Budget budget, HistoryArchive archive) {
+            super(new ViolationCollector(name()));
+            rest = bank.start(budget, archive);
+        }
+
+        @Override
+        protected void step(Operation read, OperationPair call) {
+            rest.accept(read);
+            findings.unsupported(call, OPERATIONS);
             findings.requireSingleKey(read);
             Object value = read.value() instanceof Map<?, ?> accounts ? accounts.values() : read.value();
-            if (!read.ofClient()
-                    || !read.f().equals("read")
+            if (!read.f().equals("read")
                     || read.type() != Operation.Type.OK
                     || !(value instanceof Collection<?> balances)
                     || !balances.stream().allMatch(Long.class::isInstance)) {
-                continue;
+                return;
             }
             long sum = balances.stream().mapToLong(Long.class::cast).sum();
             if (sum != total) {
@@ -61,16 +73,20 @@ public final class BankTotal implements Checker {
                         "wrong-total",
                         "Wrong total: " + OperationLabel.of(read) + " returned a total of " + sum + ", expected "
                                 + total,
-                        List.of(history.get(history.pairOf(i)), read),
+                        call.operations(),
                         Map.of("total", sum, "expected", total, "failing", read.index()));
             }
         }
-        if (findings.count("wrong-total") > 0) {
-            return findings.result(Map.of("total", total), null, "");
+
+        @Override
+        protected CheckResult result() {
+            if (findings.count("wrong-total") > 0) {
+                return findings.result(Map.of("total", total), null, "");
+            }
+            CheckResult result = rest.finish();
+            return result.verdict() == Verdict.VALID
+                    ? CheckResult.of(name(), Verdict.VALID, "all reads add up to " + total, result.details())
+                    : result;
         }
-        CheckResult rest = bank.check(history, budget);
-        return rest.verdict() == Verdict.VALID
-                ? CheckResult.of(name(), Verdict.VALID, "all reads add up to " + total, rest.details())
-                : rest;
     }
 }

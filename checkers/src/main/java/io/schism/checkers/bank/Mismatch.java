@@ -1,8 +1,9 @@
 package io.schism.checkers.bank;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +27,7 @@ final class Mismatch {
     /**
      * Collects the transfers between two reads.
      *
+     * @param calls the transfers that were invoked before {@code wrongRead} completed; older ones may be left out
      * @param correctRead the invocation and completion of the last correct read; empty to start at the beginning of the
      *     history
      * @param before the balances that {@code correctRead} returned, or the initial balances
@@ -33,7 +35,7 @@ final class Mismatch {
      * @param after the balances that {@code wrongRead} returned
      */
     Mismatch(
-            History history,
+            Collection<OperationPair> calls,
             List<Operation> correctRead,
             Map<String, Long> before,
             List<Operation> wrongRead,
@@ -43,22 +45,17 @@ final class Mismatch {
         this.before = before;
         this.after = after;
         long from = correctRead.isEmpty() ? -1 : correctRead.get(0).index();
-        long to = wrongRead.get(1).index();
-        for (int i = 0; i < history.size(); i++) {
-            Operation invocation = history.get(i);
-            if (invocation.index() > to) {
-                break;
-            }
-            if (invocation.ofClient()
-                    && invocation.type() == Operation.Type.INVOKE
-                    && invocation.f().equals("transfer")) {
-                Operation completion = history.pairOf(i) == History.NONE ? null : history.get(history.pairOf(i));
-                Transfer transfer = Transfer.of(invocation, completion);
-                if (transfer != null && transfer.end() > from) {
-                    transfers.add(transfer);
-                }
+        for (OperationPair call : calls) {
+            Transfer transfer = Transfer.of(call.invocation(), call.completion());
+            if (transfer != null && end(call) > from) {
+                transfers.add(transfer);
             }
         }
+    }
+
+    /** Returns the history index of a call's completion, or of its invocation if there is none. */
+    static long end(OperationPair call) {
+        return Objects.requireNonNullElse(call.completion(), call.invocation()).index();
     }
 
     /** A transfer that succeeded or is indeterminate. */
@@ -77,9 +74,8 @@ final class Mismatch {
                     : null;
         }
 
-        /** Returns the history index of the completion, or of the invocation if there is none. */
         long end() {
-            return Objects.requireNonNullElse(completion, invocation).index();
+            return Mismatch.end(new OperationPair(invocation, completion));
         }
 
         /** Returns the net change to an account's balance. */

@@ -2,12 +2,15 @@ package io.schism.checkers.counter;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * its completion. An {@code info} add may apply at any time after its invocation, and a {@code fail} never applies. A
  * negative add widens the bounds downward.
  *
- * <p>Anomaly: {@code out-of-bounds}. Runs in one pass and ignores the budget. The bounds are necessary but not
- * sufficient for linearizability; use {@code --model counter} to check that.
+ * <p>Anomaly: {@code out-of-bounds}. The bounds are necessary but not sufficient for linearizability; use
+ * {@code --model counter} to check that. Incremental; retains four sums and two reads per counter. Ignores the budget.
  */
-public final class CounterBounds implements Checker {
+public final class CounterBounds implements IncrementalChecker {
     private static final String NAME = "counter";
     private static final Set<String> OPERATIONS = Set.of("add", "read");
 
@@ -50,48 +53,53 @@ public final class CounterBounds implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
-        Map<@Nullable Object, Sums> counters = new HashMap<>();
-        long reads = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            findings.unsupported(history, i, OPERATIONS);
-            if (!operation.ofClient()) {
-                continue;
-            }
-            Sums counter = counters.computeIfAbsent(operation.key(), key -> new Sums(initial));
-            if (operation.f().equals("add")) {
-                add(history, i, counter, findings);
-            }
-            if (operation.f().equals("read")) {
-                reads += read(history, i, counter, findings) ? 1 : 0;
-            }
-        }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("reads", reads);
-        details.put("outOfBounds", findings.count("out-of-bounds"));
-        return findings.result(
-                details,
-                reads == 0 ? "no read of the counter succeeded" : null,
-                Formats.count(reads, "read") + " stayed within bounds");
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check();
     }
 
-    private static void add(History history, int index, Sums counter, ViolationCollector findings) {
-        Operation operation = history.get(index);
-        int pair = history.pairOf(index);
-        boolean invocation = operation.type() == Operation.Type.INVOKE;
-        if (pair != History.NONE
-                && (operation.type() == Operation.Type.FAIL || history.get(pair).type() == Operation.Type.FAIL)) {
+    private final class Check extends PairedCheck {
+        private final Map<@Nullable Object, Sums> counters = new HashMap<>();
+        private long reads;
+
+        Check() {
+            super(new ViolationCollector(NAME));
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            findings.unsupported(call, OPERATIONS);
+            Sums counter = counters.computeIfAbsent(operation.key(), key -> new Sums(initial));
+            if (operation.f().equals("add")) {
+                add(operation, call, counter, findings);
+            }
+            if (operation.f().equals("read")) {
+                reads += read(operation, call, counter, findings) ? 1 : 0;
+            }
+        }
+
+        @Override
+        protected CheckResult result() {
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("reads", reads);
+            details.put("outOfBounds", findings.count("out-of-bounds"));
+            return findings.result(
+                    details,
+                    reads == 0 ? "no read of the counter succeeded" : null,
+                    Formats.count(reads, "read") + " stayed within bounds");
+        }
+    }
+
+    private static void add(Operation operation, OperationPair call, Sums counter, ViolationCollector findings) {
+        if (call.outcome() == Operation.Type.FAIL) {
             return;
         }
-        Object argument = (invocation ? operation : history.get(pair)).value();
+        Object argument = call.invocation().value();
         if (argument != null && !(argument instanceof Long)) {
             findings.undecidable(operation, "an add requires an integer, or null for 1");
             return;
         }
         long amount = argument instanceof Long number ? number : 1;
-        if (invocation) {
+        if (operation.type() == Operation.Type.INVOKE) {
             counter.invokedIncrements += Math.max(amount, 0);
             counter.invokedDecrements += Math.min(amount, 0);
         }
@@ -101,8 +109,7 @@ public final class CounterBounds implements Checker {
         }
     }
 
-    private static boolean read(History history, int index, Sums counter, ViolationCollector findings) {
-        Operation operation = history.get(index);
+    private static boolean read(Operation operation, OperationPair call, Sums counter, ViolationCollector findings) {
         if (operation.type() == Operation.Type.INVOKE) {
             counter.readInvoked(operation.process());
             return false;
@@ -119,34 +126,29 @@ public final class CounterBounds implements Checker {
         Bound lower = start.lower().plus(counter.invokedDecrements);
         Bound upper = start.upper().plus(counter.invokedIncrements);
         if (value >= lower.value() && value <= upper.value()) {
-            counter.recordRead(value, index, start);
+            counter.recordRead(value, call, start);
             return true;
         }
         boolean tooLow = value < lower.value();
         Bound violatedBound = tooLow ? lower : upper;
-        List<Operation> operations = new ArrayList<>(List.of(history.get(history.pairOf(index)), operation));
-        if (violatedBound.read() != History.NONE) {
-            operations.add(history.get(history.pairOf(violatedBound.read())));
-            operations.add(history.get(violatedBound.read()));
+        List<Operation> operations = new ArrayList<>(call.operations());
+        OperationPair earlier = violatedBound.read();
+        if (earlier != null) {
+            operations.addAll(earlier.operations());
         }
         findings.add(
                 "out-of-bounds",
                 "Counter out of bounds: " + OperationLabel.of(operation) + " returned " + operation.value()
                         + ", expected "
                         + (tooLow ? "at least " : "at most ") + violatedBound.value()
-                        + (violatedBound.read() == History.NONE
-                                ? ""
-                                : " given the earlier " + OperationLabel.of(history.get(violatedBound.read()))),
+                        + (earlier == null ? "" : " given the earlier " + OperationLabel.of(earlier.response())),
                 operations,
                 Map.of("value", value, "lower", lower.value(), "upper", upper.value()));
         return true;
     }
 
-    /**
-     * A bound on the counter. {@code read} is the history index of the earlier read that implies it, or
-     * {@link History#NONE} if it follows from the adds alone.
-     */
-    private record Bound(long value, int read) {
+    /** A bound on the counter, with the earlier read that implies it, or null if it follows from the adds alone. */
+    private record Bound(long value, @Nullable OperationPair read) {
         Bound plus(long more) {
             return new Bound(value + more, read);
         }
@@ -184,8 +186,8 @@ public final class CounterBounds implements Checker {
         record ReadStart(Bound lower, Bound upper, long acknowledgedIncrements, long acknowledgedDecrements) {}
 
         void readInvoked(int process) {
-            Bound lower = new Bound(initial + acknowledgedIncrements, History.NONE);
-            Bound upper = new Bound(initial + acknowledgedDecrements, History.NONE);
+            Bound lower = new Bound(initial + acknowledgedIncrements, null);
+            Bound upper = new Bound(initial + acknowledgedDecrements, null);
             pendingReads.put(
                     process,
                     new ReadStart(
@@ -199,12 +201,12 @@ public final class CounterBounds implements Checker {
             return Objects.requireNonNull(pendingReads.remove(process), "a read completed without an invocation");
         }
 
-        void recordRead(long value, int index, ReadStart start) {
+        void recordRead(long value, OperationPair read, ReadStart start) {
             if (floor == null || value - start.acknowledgedDecrements() > floor.value()) {
-                floor = new Bound(value - start.acknowledgedDecrements(), index);
+                floor = new Bound(value - start.acknowledgedDecrements(), read);
             }
             if (ceiling == null || value - start.acknowledgedIncrements() < ceiling.value()) {
-                ceiling = new Bound(value - start.acknowledgedIncrements(), index);
+                ceiling = new Bound(value - start.acknowledgedIncrements(), read);
             }
         }
     }

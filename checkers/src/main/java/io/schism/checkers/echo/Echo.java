@@ -2,13 +2,16 @@ package io.schism.checkers.echo;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Checks that every response echoes its request.
  *
  * <p>Operations: {@code echo} is invoked with any value and must return the same value. Anomaly: {@code wrong-echo}.
- * Runs in one pass and ignores the budget.
+ * Incremental; retains nothing, and ignores the budget.
  */
-public final class Echo implements Checker {
+public final class Echo implements IncrementalChecker {
     private static final String NAME = "echo";
 
     @Override
@@ -30,16 +33,24 @@ public final class Echo implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
-        long responses = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation response = history.get(i);
-            if (!response.ofClient() || !response.f().equals("echo") || response.type() != Operation.Type.OK) {
-                continue;
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check();
+    }
+
+    private static final class Check extends PairedCheck {
+        private long responses;
+
+        Check() {
+            super(new ViolationCollector(NAME));
+        }
+
+        @Override
+        protected void step(Operation response, OperationPair call) {
+            if (!response.f().equals("echo") || response.type() != Operation.Type.OK) {
+                return;
             }
             responses++;
-            Operation request = history.get(history.pairOf(i));
+            Operation request = call.invocation();
             if (!Objects.equals(request.value(), response.value())) {
                 findings.add(
                         "wrong-echo",
@@ -49,11 +60,15 @@ public final class Echo implements Checker {
                         Map.of());
             }
         }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("responses", responses);
-        return findings.result(
-                details,
-                responses == 0 ? "no echo request succeeded" : null,
-                Formats.count(responses, "response") + " echoed the request");
+
+        @Override
+        protected CheckResult result() {
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("responses", responses);
+            return findings.result(
+                    details,
+                    responses == 0 ? "no echo request succeeded" : null,
+                    Formats.count(responses, "response") + " echoed the request");
+        }
     }
 }

@@ -2,11 +2,14 @@ package io.schism.checkers.election;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * skips observations without a leader, and the term check skips those without a node. Each key is a separate election.
  *
  * <p>The anomalies are {@code two-leaders} and {@code term-decreased}: a node reported a lower term than in a call that
- * had already completed. Runs in one pass and ignores the budget.
+ * had already completed. Incremental; retains one call per term and leader, and one per term and node.
+ * Ignores the budget.
  */
-public final class Election implements Checker {
+public final class Election implements IncrementalChecker {
     private static final String NAME = "election";
 
     @Override
@@ -37,94 +41,94 @@ public final class Election implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
-        Map<Term, Map<Object, Integer>> leaders = new HashMap<>();
-        Map<Voter, NavigableMap<Integer, Long>> highestTerms = new HashMap<>();
-        Set<Object> allLeaders = new HashSet<>();
-        long observations = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            Long term = operation.ofClient() && operation.type() == Operation.Type.OK ? term(operation) : null;
-            if (term == null || !(operation.value() instanceof Map<?, ?> observation)) {
-                continue;
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check();
+    }
+
+    private static final class Check extends PairedCheck {
+        private final Map<Term, Map<Object, OperationPair>> leaders = new HashMap<>();
+        /** The calls in which each node reported a higher term than before, by the index of their completions. */
+        private final Map<Voter, NavigableMap<Long, OperationPair>> highestTerms = new HashMap<>();
+
+        private final Set<Object> allLeaders = new HashSet<>();
+        private long observations;
+
+        Check() {
+            super(new ViolationCollector(NAME));
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            if (operation.type() != Operation.Type.OK
+                    || !(operation.value() instanceof Map<?, ?> observation)
+                    || !(observation.get("term") instanceof Long term)) {
+                return;
             }
             observations++;
             Object leader = observation.get("leader");
             if (leader != null) {
                 allLeaders.add(leader);
-                checkSingleLeader(
-                        history,
-                        i,
-                        leader,
-                        leaders.computeIfAbsent(new Term(operation.key(), term), key -> new LinkedHashMap<>()),
-                        findings);
+                checkSingleLeader(call, new Term(operation.key(), term), leader);
             }
             Object node = observation.get("node");
             if (node != null) {
-                Voter voter = new Voter(operation.key(), node);
-                checkTermOrder(
-                        history, i, term, voter, highestTerms.computeIfAbsent(voter, key -> new TreeMap<>()), findings);
+                checkTermOrder(call, term, new Voter(operation.key(), node));
             }
         }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("observations", observations);
-        details.put("terms", (long) leaders.size());
-        details.put("leaders", (long) allLeaders.size());
-        return findings.result(
-                details,
-                leaders.isEmpty() ? "no leader was observed" : null,
-                "one leader per term in " + Formats.count(leaders.size(), "term")
-                        + " of the election workload (not Raft terms), and no term decreased");
-    }
 
-    private static void checkSingleLeader(
-            History history, int index, Object leader, Map<Object, Integer> known, ViolationCollector findings) {
-        if (known.putIfAbsent(leader, index) == null && known.size() > 1) {
-            int first = known.values().iterator().next();
-            Object other = known.keySet().iterator().next();
-            findings.add(
-                    "two-leaders",
-                    "Two leaders in term " + term(history.get(index)) + ": " + other + " and " + leader,
-                    evidence(history, first, index),
-                    Map.of("leaders", List.copyOf(known.keySet())));
+        private void checkSingleLeader(OperationPair call, Term term, Object leader) {
+            Map<Object, OperationPair> known = leaders.computeIfAbsent(term, key -> new LinkedHashMap<>(2));
+            if (known.putIfAbsent(leader, call) == null && known.size() > 1) {
+                Map.Entry<Object, OperationPair> first =
+                        known.entrySet().iterator().next();
+                findings.add(
+                        "two-leaders",
+                        "Two leaders in term " + term.number() + ": " + first.getKey() + " and " + leader,
+                        evidence(first.getValue(), call),
+                        Map.of("leaders", List.copyOf(known.keySet())));
+            }
+        }
+
+        private void checkTermOrder(OperationPair call, long term, Voter voter) {
+            NavigableMap<Long, OperationPair> highest = highestTerms.computeIfAbsent(voter, key -> new TreeMap<>());
+            // Compare with the highest term returned before this call was invoked. Concurrent calls do not count.
+            Map.Entry<Long, OperationPair> before =
+                    highest.floorEntry(call.invocation().index());
+            if (before != null && term < term(before.getValue())) {
+                findings.add(
+                        "term-decreased",
+                        "Term decreased: " + voter.node() + " reported term " + term
+                                + Formats.at(call.response().time()) + ", but had already reported term "
+                                + term(before.getValue())
+                                + Formats.at(before.getValue().response().time()),
+                        evidence(before.getValue(), call),
+                        Map.of());
+            }
+            if (highest.isEmpty() || term > term(highest.lastEntry().getValue())) {
+                highest.put(call.response().index(), call);
+            }
+        }
+
+        @Override
+        protected CheckResult result() {
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("observations", observations);
+            details.put("terms", (long) leaders.size());
+            details.put("leaders", (long) allLeaders.size());
+            return findings.result(
+                    details,
+                    leaders.isEmpty() ? "no leader was observed" : null,
+                    "one leader per term in " + Formats.count(leaders.size(), "term")
+                            + " of the election workload (not Raft terms), and no term decreased");
         }
     }
 
-    private static void checkTermOrder(
-            History history,
-            int index,
-            long term,
-            Voter voter,
-            NavigableMap<Integer, Long> highestTerms,
-            ViolationCollector findings) {
-        // Compare with the highest term returned before this call was invoked. Concurrent calls do not count.
-        Map.Entry<Integer, Long> before = highestTerms.floorEntry(history.pairOf(index));
-        if (before != null && term < before.getValue()) {
-            findings.add(
-                    "term-decreased",
-                    "Term decreased: " + voter.node() + " reported term " + term
-                            + Formats.at(history.get(index).time()) + ", but had already reported term "
-                            + before.getValue()
-                            + Formats.at(history.get(before.getKey()).time()),
-                    evidence(history, before.getKey(), index),
-                    Map.of());
-        }
-        if (highestTerms.isEmpty() || term > highestTerms.lastEntry().getValue()) {
-            highestTerms.put(index, term);
-        }
+    private static long term(OperationPair call) {
+        return call.response().value() instanceof Map<?, ?> map && map.get("term") instanceof Long term ? term : 0;
     }
 
-    private static @Nullable Long term(Operation operation) {
-        return operation.value() instanceof Map<?, ?> map && map.get("term") instanceof Long term ? term : null;
-    }
-
-    private static List<Operation> evidence(History history, int one, int other) {
-        return List.of(
-                history.get(history.pairOf(one)),
-                history.get(one),
-                history.get(history.pairOf(other)),
-                history.get(other));
+    private static List<Operation> evidence(OperationPair one, OperationPair other) {
+        return List.of(one.invocation(), one.response(), other.invocation(), other.response());
     }
 
     private record Term(@Nullable Object election, long number) {}

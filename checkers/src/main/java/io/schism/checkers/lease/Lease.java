@@ -2,19 +2,27 @@ package io.schism.checkers.lease;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.lease.LeasedKey.Guarantee;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +54,11 @@ import org.jspecify.annotations.Nullable;
  * only reads at revisions that were reached in its term.
  *
  * <p>The anomalies are {@code expired-early}, {@code expired-late}, and {@code renewed-after-revocation}: a leader
- * extended a lease whose revocation was acknowledged in its own term. Runs in one pass and ignores the time budget.
+ * extended a lease whose revocation was acknowledged in its own term. Incremental; retains about 100
+ * bytes per leased key, and the suspicious reads. These are decided at the end, because a fault that excuses them may
+ * be recorded late. Ignores the time budget.
  */
-public final class Lease implements Checker {
+public final class Lease implements IncrementalChecker {
     private static final String NAME = "lease";
 
     private final Duration slack;
@@ -66,7 +76,8 @@ public final class Lease implements Checker {
     }
 
     /**
-     * Creates a checker that exempts some periods. The predicates receive times in nanoseconds.
+     * Creates a checker that exempts some periods. The predicates receive times in nanoseconds. They are
+     * tested again at the end of the history, so a time may become exempt in the meantime.
      *
      * @param slack how long a key may outlive its lease
      * @param mayEndEarly the times at which a missing key is not a violation
@@ -87,91 +98,143 @@ public final class Lease implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME, budget);
-        Terms terms = new Terms(history);
-        Map<@Nullable Object, LeaseGroup> groups = new HashMap<>();
-        long present = 0;
-        long absent = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (!operation.ofClient()) {
-                continue;
-            }
-            if (operation.time() < 0) {
-                findings.malformed(operation, "it has no timestamp, which the lease checker requires");
-                break;
-            }
-            LeaseGroup group = groups.computeIfAbsent(
-                    operation.key(), name -> new LeaseGroup(history, slack.toNanos(), terms, findings));
-            group.apply(i, operation);
-            if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
-                Set<Long> missing = LeaseGroup.missing(operation);
-                absent += missing.size();
-                present += group.size() - missing.size();
-                checkRead(history, i, missing, group, findings);
-            }
-        }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("present", present);
-        details.put("absent", absent);
-        details.put("expiredEarly", findings.count("expired-early"));
-        details.put("expiredLate", findings.count("expired-late"));
-        details.put("renewedAfterRevocation", findings.count("renewed-after-revocation"));
-        details.put("renewedByStaleLeaders", terms.renewedByOldLeaders());
-        return findings.result(
-                details,
-                present + absent == 0 ? "no key was read" : null,
-                "no key expired early or outlived its lease in " + Formats.count(present + absent, "key read"));
+    public PairedCheck start(Budget budget, HistoryArchive archive) {
+        return new Check(budget);
     }
 
-    private void checkRead(
-            History history, int index, Set<Long> missing, LeaseGroup group, ViolationCollector findings) {
-        Operation completion = history.get(index);
-        int invocationIndex = history.pairOf(index);
-        Operation invocation = history.get(invocationIndex);
-        List<LeasedKey> early = new ArrayList<>();
-        List<LeasedKey> late = new ArrayList<>();
-        long revision = Terms.revision(completion);
-        for (int number = 0; number < group.size(); number++) {
-            LeasedKey key = group.get(number);
-            if (missing.contains((long) number)) {
-                if (!mayEndEarly.test(completion.time())
-                        && key.mustExist(invocationIndex, completion.time(), revision)) {
-                    early.add(key);
-                }
-            } else if (!mayOutlive.test(completion.time()) && key.mustBeAbsent(invocationIndex, invocation.time())) {
-                late.add(key);
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        return new Check(budget).check(history);
+    }
+
+    private final class Check extends PairedCheck {
+        private final Terms terms = new Terms();
+        private final Map<@Nullable Object, LeaseGroup> groups = new HashMap<>();
+        private final IdentityHashMap<Operation, Long> invocations = new IdentityHashMap<>();
+        /** Each reports one suspicious read, unless the rest of the history excuses it. */
+        private final List<Runnable> suspects = new ArrayList<>();
+
+        private long position;
+        private long present;
+        private long absent;
+        private boolean untimed;
+
+        Check(Budget budget) {
+            super(new ViolationCollector(NAME, budget));
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            terms.observe(operation);
+            untimed |= operation.time() < 0;
+            if (untimed) {
+                findings.malformed(operation, "it has no timestamp, which the lease checker requires");
+                return;
+            }
+            long invoked = position;
+            if (operation.type() == Operation.Type.INVOKE) {
+                invocations.put(operation, position);
+            } else {
+                invoked = Objects.requireNonNull(invocations.remove(call.invocation()));
+            }
+            Step step = new Step(position++, invoked, operation, call);
+            LeaseGroup group =
+                    groups.computeIfAbsent(operation.key(), name -> new LeaseGroup(slack.toNanos(), terms, findings));
+            group.apply(step);
+            if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
+                checkRead(step, group);
             }
         }
-        String reader = "read " + completion.origin();
-        String when = Formats.at(completion.time());
-        if (!early.isEmpty()) {
-            long remainingTtl = early.stream()
-                    .mapToLong(key -> key.earliestExpiry(revision) - completion.time())
-                    .min()
-                    .orElse(0);
-            findings.add(
-                    "expired-early",
-                    "Lease expired early: " + reader + " did not find "
-                            + group.describeKeys(completion.key(), early.size()) + when + ", with at least "
-                            + millis(remainingTtl) + " ms of the TTL left",
-                    early.get(0).evidence(invocation, completion),
-                    Map.of("leases", (long) early.size()));
+
+        private void checkRead(Step read, LeaseGroup group) {
+            OperationPair call = read.call();
+            long sent = call.invocation().time();
+            long received = read.operation().time();
+            Set<Long> missing = LeaseGroup.missing(read.operation());
+            absent += missing.size();
+            present += group.size() - missing.size();
+            List<Guarantee> early = new ArrayList<>();
+            List<LeasedKey> late = new ArrayList<>();
+            for (int number = 0; number < group.size(); number++) {
+                LeasedKey key = group.get(number);
+                if (missing.contains((long) number)) {
+                    if (key.mustExist(read.invoked(), received)) {
+                        early.add(key.guarantee());
+                    }
+                } else if (key.mustBeAbsent(read.invoked(), sent)) {
+                    late.add(key);
+                }
+            }
+            if (!early.isEmpty() && !mayEndEarly.test(received)) {
+                suspects.add(() -> reportEarly(call, group, early));
+            }
+            if (!late.isEmpty() && !mayOutlive.test(received)) {
+                long overrun = late.stream()
+                        .mapToLong(key -> sent - key.latestExpiry())
+                        .min()
+                        .orElse(0);
+                List<Operation> renewal = late.get(0).lastRenewal();
+                int count = late.size();
+                suspects.add(() -> reportLate(call, group, count, overrun, renewal));
+            }
         }
-        if (!late.isEmpty()) {
-            long overrun = late.stream()
-                    .mapToLong(key -> invocation.time() - key.latestExpiry())
-                    .min()
-                    .orElse(0);
-            findings.add(
-                    "expired-late",
-                    "Lease expired late: " + reader + " still found "
-                            + group.describeKeys(completion.key(), late.size()) + when + ", at least " + millis(overrun)
-                            + " ms after the lease had ended",
-                    late.get(0).evidence(invocation, completion),
-                    Map.of("leases", (long) late.size()));
+
+        private void reportEarly(OperationPair call, LeaseGroup group, List<Guarantee> suspected) {
+            Operation read = call.response();
+            ToLongFunction<Guarantee> remainingTtl =
+                    key -> key.earliestExpiry(terms, Terms.revision(read)) - read.time();
+            List<Guarantee> early = suspected.stream()
+                    .filter(key -> remainingTtl.applyAsLong(key) > 0)
+                    .toList();
+            if (!early.isEmpty() && !mayEndEarly.test(read.time())) {
+                findings.add(
+                        "expired-early",
+                        "Lease expired early: read " + read.origin() + " did not find "
+                                + group.describeKeys(read.key(), early.size()) + Formats.at(read.time())
+                                + ", with at least "
+                                + millis(early.stream()
+                                        .mapToLong(remainingTtl)
+                                        .min()
+                                        .orElse(0))
+                                + " ms of the TTL left",
+                        evidence(early.get(0).lastRenewal(), call),
+                        Map.of("leases", (long) early.size()));
+            }
         }
+
+        private void reportLate(
+                OperationPair call, LeaseGroup group, int count, long overrun, List<Operation> renewal) {
+            Operation read = call.response();
+            if (!mayOutlive.test(read.time())) {
+                findings.add(
+                        "expired-late",
+                        "Lease expired late: read " + read.origin() + " still found "
+                                + group.describeKeys(read.key(), count) + Formats.at(read.time()) + ", at least "
+                                + millis(overrun) + " ms after the lease had ended",
+                        evidence(renewal, call),
+                        Map.of("leases", (long) count));
+            }
+        }
+
+        @Override
+        protected CheckResult result() {
+            suspects.forEach(Runnable::run);
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("present", present);
+            details.put("absent", absent);
+            details.put("expiredEarly", findings.count("expired-early"));
+            details.put("expiredLate", findings.count("expired-late"));
+            details.put("renewedAfterRevocation", findings.count("renewed-after-revocation"));
+            details.put("renewedByStaleLeaders", terms.renewedByOldLeaders());
+            return findings.result(
+                    details,
+                    present + absent == 0 ? "no key was read" : null,
+                    "no key expired early or outlived its lease in " + Formats.count(present + absent, "key read"));
+        }
+    }
+
+    private static List<Operation> evidence(List<Operation> renewal, OperationPair read) {
+        return Stream.concat(renewal.stream(), read.operations().stream()).toList();
     }
 
     private static long millis(long nanos) {

@@ -2,12 +2,12 @@ package io.schism.checkers.lease;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class LeaseGroup {
     private static final int MAX_LEASES = 100_000;
 
-    private final History history;
     private final long slack;
     private final Terms terms;
     private final ViolationCollector findings;
     private final List<LeasedKey> keys = new ArrayList<>();
+    /** The last invocation or acknowledgement of a revoke that did not fail. */
+    private @Nullable Operation lastRevoke;
 
-    LeaseGroup(History history, long slack, Terms terms, ViolationCollector findings) {
-        this.history = history;
+    LeaseGroup(long slack, Terms terms, ViolationCollector findings) {
         this.slack = slack;
         this.terms = terms;
         this.findings = findings;
@@ -31,7 +31,7 @@ final class LeaseGroup {
 
     private void grow(long size) {
         while (keys.size() < size) {
-            keys.add(new LeasedKey(history, slack, terms));
+            keys.add(new LeasedKey(slack));
         }
     }
 
@@ -43,18 +43,25 @@ final class LeaseGroup {
         return keys.get(number);
     }
 
-    void apply(int index, Operation operation) {
+    void apply(Step step) {
+        Operation operation = step.operation();
         switch (operation.f()) {
-            case "grant" -> grant(index, operation);
-            case "keep-alive" -> keepAlive(index, operation);
-            case "revoke" -> keys.forEach(key -> key.revoke(index, operation));
+            case "grant" -> grant(step);
+            case "keep-alive" -> keepAlive(step);
+            case "revoke" -> {
+                keys.forEach(key -> key.revoke(step));
+                if (operation.type() != Operation.Type.INFO && step.call().outcome() != Operation.Type.FAIL) {
+                    lastRevoke = operation;
+                }
+            }
             default -> {
                 // Reads are checked by the Lease class.
             }
         }
     }
 
-    private void grant(int index, Operation operation) {
+    private void grant(Step step) {
+        Operation operation = step.operation();
         if (operation.value() instanceof Map<?, ?> map && map.get("leases") instanceof Long size) {
             if (size < 1 || size > MAX_LEASES) {
                 findings.undecidable(operation, "\"leases\" (" + size + ") must be from 1 to " + MAX_LEASES);
@@ -64,43 +71,45 @@ final class LeaseGroup {
         }
         Long ttl = null;
         if (operation.type() == Operation.Type.OK) {
-            Operation invocation = history.get(history.pairOf(index));
+            Operation invocation = step.call().invocation();
             ttl = ttl(operation) == null ? ttl(invocation) : ttl(operation);
             if (ttl == null) {
                 findings.undecidable(invocation, "a grant needs {\"ttl\": milliseconds}");
             }
         }
         for (LeasedKey key : keys) {
-            key.grant(index, operation, ttl);
+            key.grant(step, ttl);
         }
     }
 
-    private void keepAlive(int index, Operation operation) {
+    private void keepAlive(Step step) {
+        Operation operation = step.operation();
         Set<Long> gone = numbers(operation, "gone");
         int revokedLeases = 0;
         for (int number = 0; number < keys.size(); number++) {
             LeasedKey key = keys.get(number);
             if (gone.contains((long) number)) {
-                key.keepAlive(index, operation, Operation.Type.FAIL);
+                key.keepAlive(step, Operation.Type.FAIL);
                 continue;
             }
-            if (operation.type() == Operation.Type.OK && key.revokedBefore(index)) {
+            if (operation.type() == Operation.Type.OK && key.revokedBefore(step)) {
                 revokedLeases++;
             }
-            key.keepAlive(index, operation, operation.type());
+            key.keepAlive(step, operation.type());
         }
         if (revokedLeases > 0) {
-            renewedAfterRevocation(index, operation, revokedLeases);
+            renewedAfterRevocation(step, revokedLeases);
         }
     }
 
-    private void renewedAfterRevocation(int index, Operation renewal, int leases) {
-        Operation revocation = history.get(keys.get(0).lastRevoke());
+    private void renewedAfterRevocation(Step step, int leases) {
+        Operation renewal = step.operation();
+        Operation revocation = Objects.requireNonNull(lastRevoke);
         long term = Terms.term(renewal);
         if (term > 0 && term < Terms.term(revocation)) {
             terms.renewedByOldLeader();
         } else if (term > 0 && term == Terms.term(revocation)) {
-            Operation invocation = history.get(history.pairOf(index));
+            Operation invocation = step.call().invocation();
             findings.add(
                     "renewed-after-revocation",
                     "Keep-alive after revocation: keep-alive " + renewal.origin() + " succeeded for "

@@ -1,23 +1,20 @@
 package io.schism.checkers.lease;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks when one leased key must exist and when it may exist. Times are in nanoseconds. Not thread-safe. */
 final class LeasedKey {
+    private static final long NONE = -1;
     private static final long NEVER = Long.MIN_VALUE;
     private static final long FOREVER = Long.MAX_VALUE;
 
-    private final History history;
     private final long slack;
-    private final Terms terms;
     private long ttl;
 
-    /** The history index since which the key must exist, or {@link History#NONE}. */
-    private int mustExistSince = History.NONE;
+    /** The position since which the key must exist, or {@link #NONE}. */
+    private long mustExistSince = NONE;
 
     /**
      * The time until which the grant guarantees that the lease is alive. Unlike a keep-alive, a grant is known to every
@@ -41,21 +38,19 @@ final class LeasedKey {
     private int grantsUnknown;
     /** The number of pending or indeterminate revokes. While there is one, the key may disappear at any time. */
     private int revokesUnknown;
-    /** The history index of the last grant invocation. */
-    private int lastGrant = History.NONE;
-    /** The history index of the last grant completion. */
-    private int lastGranted = History.NONE;
-    /** The history index of the last invocation or completion of a revoke that did not fail. */
-    private int lastRevoke = History.NONE;
+    /** The position of the last grant invocation. */
+    private long lastGrant = NONE;
+    /** The position of the last grant completion. */
+    private long lastGranted = NONE;
+    /** The position of the last invocation or completion of a revoke that did not fail. */
+    private long lastRevoke = NONE;
     /** Whether the last granted lease was definitely revoked. Indeterminate keep-alives cannot revive it. */
     private boolean revoked;
 
     private List<Operation> lastRenewal = List.of();
 
-    LeasedKey(History history, long slack, Terms terms) {
-        this.history = history;
+    LeasedKey(long slack) {
         this.slack = slack;
-        this.terms = terms;
     }
 
     /**
@@ -63,10 +58,11 @@ final class LeasedKey {
      *
      * @param grantedTtl the TTL in nanoseconds; null unless the grant succeeded
      */
-    void grant(int index, Operation operation, @Nullable Long grantedTtl) {
+    void grant(Step step, @Nullable Long grantedTtl) {
+        Operation operation = step.operation();
         if (operation.type() == Operation.Type.INVOKE) {
             grantsUnknown++;
-            lastGrant = index;
+            lastGrant = step.position();
             return;
         }
         if (operation.type() == Operation.Type.INFO) {
@@ -76,15 +72,15 @@ final class LeasedKey {
         if (operation.type() == Operation.Type.FAIL) {
             return;
         }
-        Operation invocation = history.get(history.pairOf(index));
+        Operation invocation = step.call().invocation();
         if (grantedTtl == null) {
             return;
         }
         ttl = grantedTtl;
         // A concurrent grant or revoke may have been applied after this one. Then the key has another lease, or none.
-        boolean exclusive = lastRevoke < history.pairOf(index) && lastGranted < history.pairOf(index);
-        lastGranted = index;
-        mustExistSince = exclusive ? index : History.NONE;
+        boolean exclusive = lastRevoke < step.invoked() && lastGranted < step.invoked();
+        lastGranted = step.position();
+        mustExistSince = exclusive ? step.position() : NONE;
         grantedUntil = invocation.time() + ttl;
         renewedUntil = NEVER;
         renewedIn = 0;
@@ -98,7 +94,8 @@ final class LeasedKey {
      *
      * @param type the outcome for this lease, which may differ from that of others in its group
      */
-    void keepAlive(int index, Operation operation, Operation.Type type) {
+    void keepAlive(Step step, Operation.Type type) {
+        Operation operation = step.operation();
         if (type == Operation.Type.INVOKE) {
             renewalsUnknown++;
             return;
@@ -108,8 +105,8 @@ final class LeasedKey {
         }
         renewalsUnknown--;
         if (type == Operation.Type.OK && !revoked) {
-            Operation invocation = history.get(history.pairOf(index));
-            if (mustExistSince != History.NONE && mustExistSince < history.pairOf(index)) {
+            Operation invocation = step.call().invocation();
+            if (mustExistSince != NONE && mustExistSince < step.invoked()) {
                 renewed(Terms.term(operation), invocation.time() + ttl);
             }
             latestExpiry = Math.max(latestExpiry, operation.time() + ttl);
@@ -126,19 +123,19 @@ final class LeasedKey {
         }
     }
 
-    void revoke(int index, Operation operation) {
-        int pair = history.pairOf(index);
+    void revoke(Step step) {
+        Operation operation = step.operation();
+        long pair = step.invoked();
         if (operation.type() == Operation.Type.INVOKE) {
-            boolean failed = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
-            if (!failed) {
-                mustExistSince = History.NONE;
-                lastRevoke = index;
+            if (step.call().outcome() != Operation.Type.FAIL) {
+                mustExistSince = NONE;
+                lastRevoke = step.position();
                 revokesUnknown++;
             }
         } else if (operation.type() == Operation.Type.OK) {
             revokesUnknown--;
-            lastRevoke = index;
-            mustExistSince = History.NONE;
+            lastRevoke = step.position();
+            mustExistSince = NONE;
             if (lastGrant < pair && lastGranted < pair && grantsUnknown == 0) {
                 latestExpiry = operation.time();
                 revoked = true;
@@ -146,43 +143,45 @@ final class LeasedKey {
         }
     }
 
-    /** Returns whether a revoke was acknowledged before the invocation of the call that completes at this index. */
-    boolean revokedBefore(int completion) {
-        return revoked && lastRevoke < history.pairOf(completion);
-    }
-
-    /** Returns the history index of the last invocation or completion of a revoke. */
-    int lastRevoke() {
-        return lastRevoke;
+    /** Returns whether a revoke was acknowledged before a call was invoked. */
+    boolean revokedBefore(Step step) {
+        return revoked && lastRevoke < step.invoked();
     }
 
     /**
-     * Returns whether a read must find the key.
+     * Returns whether a read must find the key, provided that the last keep-alive {@linkplain Guarantee counts}.
      *
-     * @param invocationIndex the history index of the read's invocation
+     * @param invoked the position of the read's invocation
      * @param completionTime the time of its completion
-     * @param revision the revision that it read, or 0 if unknown
      */
-    boolean mustExist(int invocationIndex, long completionTime, long revision) {
+    boolean mustExist(long invoked, long completionTime) {
         // A pending grant may attach the key to an older lease, and a delayed revoke may hit a newer one.
         return grantsUnknown == 0
                 && revokesUnknown == 0
-                && mustExistSince != History.NONE
-                && mustExistSince < invocationIndex
-                && completionTime < earliestExpiry(revision);
+                && mustExistSince != NONE
+                && mustExistSince < invoked
+                && completionTime < Math.max(grantedUntil, renewedUntil);
     }
 
     /**
-     * Returns whether the key must be absent for a read invoked at the given history index and time, because its lease
+     * Returns whether the key must be absent for a read invoked at the given position and time, because its lease
      * ended more than {@code slack} earlier. Call this method only after the read has completed.
      */
-    boolean mustBeAbsent(int invocationIndex, long time) {
-        return latestExpiry != NEVER && lastGrant < invocationIndex && time > latestExpiry() + slack;
+    boolean mustBeAbsent(long invoked, long time) {
+        return latestExpiry != NEVER && lastGrant < invoked && time > latestExpiry() + slack;
     }
 
-    /** Returns the time until which a read at this revision must find the key. */
-    long earliestExpiry(long revision) {
-        return terms.reached(renewedIn, revision) ? Math.max(grantedUntil, renewedUntil) : grantedUntil;
+    /** Returns the times until which reads must find the key. */
+    Guarantee guarantee() {
+        return new Guarantee(grantedUntil, renewedUntil, renewedIn, lastRenewal);
+    }
+
+    /** What the grant and the last keep-alive of a key guaranteed at one point of the history. */
+    record Guarantee(long grantedUntil, long renewedUntil, long renewedIn, List<Operation> lastRenewal) {
+        /** Returns the time until which a read at this revision must find the key. Later responses can raise it. */
+        long earliestExpiry(Terms terms, long revision) {
+            return terms.reached(renewedIn, revision) ? Math.max(grantedUntil, renewedUntil) : grantedUntil;
+        }
     }
 
     /** Returns the latest time at which the lease can be alive, including indeterminate keep-alives. */
@@ -193,11 +192,8 @@ final class LeasedKey {
         return revoked ? latestExpiry : latestExpiry + renewalsUnknown * (ttl + slack);
     }
 
-    /** Returns the last grant or keep-alive, followed by the offending read. */
-    List<Operation> evidence(Operation invocation, Operation completion) {
-        List<Operation> operations = new ArrayList<>(lastRenewal);
-        operations.add(invocation);
-        operations.add(completion);
-        return operations;
+    /** Returns the operations of the last grant or keep-alive. */
+    List<Operation> lastRenewal() {
+        return lastRenewal;
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.checkers.lease;
 
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,11 +13,9 @@ final class Terms {
 
     private long renewedByOldLeaders;
 
-    Terms(History history) {
-        for (Operation operation : history.operations()) {
-            if (operation.type() == Operation.Type.OK && term(operation) > 0) {
-                reached.merge(term(operation), revision(operation), Math::max);
-            }
+    void observe(Operation operation) {
+        if (operation.type() == Operation.Type.OK && term(operation) > 0) {
+            reached.merge(term(operation), revision(operation), Math::max);
         }
     }
 

@@ -2,15 +2,20 @@ package io.schism.checkers.lock;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +27,13 @@ import org.jspecify.annotations.Nullable;
  * separate lock and resource. {@code info} and {@code fail} completions are ignored. The origin of a token is not
  * checked, because a resource can only compare tokens.
  *
- * <p>The anomalies are {@code token-reused}, {@code token-decreased} and {@code stale-token-accepted}. Runs in one pass
- * and ignores the time budget.
+ * <p>The anomalies are {@code token-reused}, {@code token-decreased} and {@code stale-token-accepted}. Incremental; retains
+ * the calls that returned the {@value #RECENT_TOKENS} highest tokens of each lock. The reuse of an older token is
+ * reported as {@code token-decreased}. Ignores the time budget.
  */
-public final class Fencing implements Checker {
+public final class Fencing implements IncrementalChecker {
     private static final String NAME = "fencing";
+    private static final int RECENT_TOKENS = 10_000;
 
     @Override
     public String name() {
@@ -34,38 +41,51 @@ public final class Fencing implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME, budget);
-        Map<@Nullable Object, Tokens> acquired = new HashMap<>();
-        Map<@Nullable Object, Tokens> accepted = new HashMap<>();
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (!operation.ofClient() || operation.f().equals("release")) {
-                continue;
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check(budget);
+    }
+
+    private static final class Check extends PairedCheck {
+        private final Map<@Nullable Object, Tokens> acquired = new HashMap<>();
+        private final Map<@Nullable Object, Tokens> accepted = new HashMap<>();
+
+        Check(Budget budget) {
+            super(new ViolationCollector(NAME, budget));
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            if (operation.f().equals("release") || call.outcome() != Operation.Type.OK) {
+                return;
             }
             boolean acquire = operation.f().equals("acquire");
             Tokens tokens = (acquire ? acquired : accepted)
-                    .computeIfAbsent(operation.key(), key -> new Tokens(history, findings, acquire));
-            if (operation.type() == Operation.Type.INVOKE) {
-                tokens.onInvoke(i);
-                continue;
-            }
-            Long token = operation.type() == Operation.Type.OK ? token(operation) : null;
-            tokens.onComplete(i, token);
-            if (token == null && acquire && operation.type() == Operation.Type.OK) {
-                findings.malformed(operation, "it has no fencing token; record it as the value");
+                    .computeIfAbsent(call.response().key(), key -> new Tokens(findings, acquire));
+            Long token = token(call.response());
+            if (token == null) {
+                if (acquire) {
+                    findings.malformed(call.response(), "it has no fencing token; record it as the value");
+                }
+            } else if (operation.type() == Operation.Type.INVOKE) {
+                tokens.onInvoke(call);
+            } else {
+                tokens.onComplete(call, token);
             }
         }
-        long issued = acquired.values().stream().mapToLong(Tokens::count).sum();
-        long uses = accepted.values().stream().mapToLong(Tokens::count).sum();
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("tokens", issued);
-        details.put("accepted", uses);
-        return findings.result(
-                details,
-                issued + uses == 0 ? "no operation has a fencing token" : null,
-                Formats.count(issued, "token") + " issued in order, and no stale token in "
-                        + Formats.count(uses, "accepted operation"));
+
+        @Override
+        protected CheckResult result() {
+            long issued = acquired.values().stream().mapToLong(Tokens::count).sum();
+            long uses = accepted.values().stream().mapToLong(Tokens::count).sum();
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("tokens", issued);
+            details.put("accepted", uses);
+            return findings.result(
+                    details,
+                    issued + uses == 0 ? "no operation has a fencing token" : null,
+                    Formats.count(issued, "token") + " issued in order, and no stale token in "
+                            + Formats.count(uses, "accepted operation"));
+        }
     }
 
     private static @Nullable Long token(Operation operation) {
@@ -80,12 +100,12 @@ public final class Fencing implements Checker {
      * that completed before it was invoked.
      */
     private static final class Tokens {
-        private final History history;
         private final ViolationCollector findings;
         private final boolean issued;
-        private final Map<Long, Integer> firstWith = new HashMap<>();
-        private final Map<Integer, Integer> highestAtInvocation = new HashMap<>();
-        private int highest = History.NONE;
+        private final NavigableMap<Long, OperationPair> firstWith = new TreeMap<>();
+        private final Map<Integer, OperationPair> highestAtInvocation = new HashMap<>();
+        private @Nullable OperationPair highest;
+        private int inFlight;
         private long count;
 
         /**
@@ -94,8 +114,7 @@ public final class Fencing implements Checker {
          * @param issued true for the tokens that a lock issued, which must be unique; false for those that a resource
          *     accepted
          */
-        Tokens(History history, ViolationCollector findings, boolean issued) {
-            this.history = history;
+        Tokens(ViolationCollector findings, boolean issued) {
             this.findings = findings;
             this.issued = issued;
         }
@@ -104,51 +123,57 @@ public final class Fencing implements Checker {
             return count;
         }
 
-        void onInvoke(int index) {
-            highestAtInvocation.put(history.get(index).process(), highest);
+        void onInvoke(OperationPair call) {
+            if (highest != null) {
+                highestAtInvocation.put(call.invocation().process(), highest);
+            }
+            inFlight++;
         }
 
-        void onComplete(int index, @Nullable Long token) {
-            Integer before = highestAtInvocation.remove(history.get(index).process());
-            if (token == null) {
-                return;
-            }
+        void onComplete(OperationPair call, long token) {
+            OperationPair before = highestAtInvocation.remove(call.invocation().process());
+            inFlight--;
             count++;
-            Integer duplicate = firstWith.putIfAbsent(token, index);
-            if (issued && duplicate != null) {
-                add("token-reused", "Fencing token reused", index, duplicate);
-            } else if (before != null && before != History.NONE && token < tokenAt(before)) {
+            OperationPair duplicate = issued ? firstWith.putIfAbsent(token, call) : null;
+            if (duplicate != null) {
+                add("token-reused", "Fencing token reused", call, duplicate);
+            } else if (before != null && token < tokenOf(before)) {
                 if (issued) {
-                    add("token-decreased", "Fencing token decreased", index, before);
+                    add("token-decreased", "Fencing token decreased", call, before);
                 } else {
-                    add("stale-token-accepted", "Stale fencing token accepted", index, before);
+                    add("stale-token-accepted", "Stale fencing token accepted", call, before);
                 }
             }
-            if (highest == History.NONE || token > tokenAt(highest)) {
-                highest = index;
+            if (highest == null || token > tokenOf(highest)) {
+                highest = call;
+            }
+            while (firstWith.size() > RECENT_TOKENS && belowAllCallsInFlight(firstWith.firstKey())) {
+                firstWith.pollFirstEntry();
             }
         }
 
-        private long tokenAt(int index) {
-            Long token = token(history.get(index));
+        /** Returns whether any call that returns this token from now on is reported even if the token is forgotten. */
+        private boolean belowAllCallsInFlight(long token) {
+            return highestAtInvocation.size() == inFlight
+                    && highestAtInvocation.values().stream().allMatch(before -> token < tokenOf(before));
+        }
+
+        private static long tokenOf(OperationPair call) {
+            Long token = token(call.response());
             return token == null ? Long.MIN_VALUE : token;
         }
 
-        private void add(String title, String anomaly, int index, int earlier) {
-            Operation previous = history.get(earlier);
-            Operation operation = history.get(index);
+        private void add(String title, String anomaly, OperationPair call, OperationPair earlier) {
+            Operation previous = earlier.response();
+            Operation operation = call.response();
             findings.add(
                     title,
                     anomaly + ": " + operation.describeProcess() + (issued ? " acquired" : " used") + " token "
-                            + tokenAt(index)
+                            + tokenOf(call)
                             + Formats.at(operation.time()) + ", but " + previous.describeProcess() + " had already"
-                            + (issued ? " acquired" : " used") + " token " + tokenAt(earlier)
+                            + (issued ? " acquired" : " used") + " token " + tokenOf(earlier)
                             + Formats.at(previous.time()),
-                    List.of(
-                            history.get(history.pairOf(earlier)),
-                            history.get(earlier),
-                            history.get(history.pairOf(index)),
-                            operation),
+                    List.of(earlier.invocation(), previous, call.invocation(), operation),
                     Map.of());
         }
     }

@@ -2,18 +2,22 @@ package io.schism.checkers.lock;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * definitely holds the lock from the completion of an {@code ok} acquire to the invocation of its release, whatever the
  * outcome of that release. Without a release, it holds the lock only until its last completed operation, because it may
  * then have crashed and lost its lease. An {@code info} acquire never counts as holding the lock. The anomaly is
- * {@code lock-held-twice}. Runs in one pass and ignores the time budget.
+ * {@code lock-held-twice}. Incremental; retains the holds that have not been released. Ignores the time budget.
  *
  * <p>A lock that expires cannot guarantee mutual exclusion if its holder pauses. It can guarantee {@link Fencing}.
  */
-public final class MutualExclusion implements Checker {
+public final class MutualExclusion implements IncrementalChecker {
     private static final String NAME = "lock";
 
     @Override
@@ -36,86 +40,145 @@ public final class MutualExclusion implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME, budget);
-        List<Hold> holds = holds(history);
-        Map<@Nullable Object, List<Hold>> current = new HashMap<>();
-        for (Hold hold : holds) {
-            List<Hold> held = current.computeIfAbsent(hold.key(), key -> new ArrayList<>());
-            held.removeIf(other -> other.end() < hold.start());
-            for (Hold other : held) {
-                if (other.process() != hold.process()) {
-                    findings.add(
-                            "lock-held-twice",
-                            message(history, other, hold),
-                            evidence(history, other, hold),
-                            Map.of("failing", history.get(hold.start()).index()));
-                }
-            }
-            held.add(hold);
-        }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("acquired", (long) holds.size());
-        details.put("overlappingHolds", findings.count("lock-held-twice"));
-        return findings.result(
-                details,
-                holds.isEmpty() ? "no lock was acquired" : null,
-                "no overlap between holders in " + Formats.count(holds.size(), "lock acquisition"));
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check(budget);
     }
 
-    /**
-     * An interval in which a process definitely held the lock.
-     *
-     * @param start the history index of the acquire's completion
-     * @param end the last history index at which the lock was definitely held
-     */
-    private record Hold(@Nullable Object key, int process, int start, int end) {}
+    /** An interval in which a process definitely held the lock, from the completion of {@code acquire}. */
+    private static final class Hold {
+        final OperationPair acquire;
+        /** The number of acquisitions of the lock, including this one, at the start of this hold and at its end. */
+        final long acquisitionsAtStart;
 
-    /** Returns all holds, sorted by start. */
-    private static List<Hold> holds(History history) {
-        List<Hold> holds = new ArrayList<>();
-        Map<Holder, Integer> open = new HashMap<>();
-        Map<Integer, Integer> lastCompletion = new HashMap<>();
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (!operation.ofClient()) {
-                continue;
-            }
-            Holder holder = new Holder(operation.key(), operation.process());
-            boolean release = operation.f().equals("release") && operation.type() == Operation.Type.INVOKE;
-            boolean acquired = operation.f().equals("acquire") && operation.type() == Operation.Type.OK;
-            if (release || acquired) {
-                Integer start = open.remove(holder);
-                if (start != null) {
-                    holds.add(new Hold(holder.key(), holder.process(), start, i));
-                }
-            }
-            if (acquired) {
-                open.put(holder, i);
+        long acquisitionsAtEnd;
+        /** The last operation so far at which the lock was definitely held. */
+        Operation end;
+        /** The first few acquisitions by other processes after the start. Those before {@link #end} overlap. */
+        final List<OperationPair> later = new ArrayList<>();
+
+        Hold(OperationPair acquire, long acquisitions) {
+            this.acquire = acquire;
+            this.acquisitionsAtStart = acquisitions;
+            this.acquisitionsAtEnd = acquisitions;
+            this.end = acquire.response();
+        }
+    }
+
+    private static final class Lock {
+        long acquisitions;
+        /** The open holds that still collect {@link Hold#later}. */
+        final Set<Hold> collecting = new LinkedHashSet<>();
+    }
+
+    private record Overlap(Hold first, OperationPair second) {}
+
+    private static final class Check extends PairedCheck {
+        private static final String HELD_TWICE = "lock-held-twice";
+        private static final Comparator<Overlap> ORDER = Comparator.comparingLong(
+                        (Overlap overlap) -> overlap.second().response().index())
+                .thenComparingLong(overlap -> overlap.first().acquire.response().index());
+
+        private final int evidence;
+        private final Map<@Nullable Object, Lock> locks = new HashMap<>();
+        /** The holds that have not been released, by process and then by lock. */
+        private final Map<Integer, Map<@Nullable Object, Hold>> open = new HashMap<>();
+
+        private final List<Overlap> first = new ArrayList<>();
+        private long overlaps;
+        private long acquired;
+
+        Check(Budget budget) {
+            super(new ViolationCollector(NAME, budget));
+            this.evidence = budget.evidence();
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            boolean releases = operation.f().equals("release") && operation.type() == Operation.Type.INVOKE;
+            boolean acquires = operation.f().equals("acquire") && operation.type() == Operation.Type.OK;
+            Map<@Nullable Object, Hold> holds = open.computeIfAbsent(operation.process(), process -> new HashMap<>(2));
+            Hold ended = releases || acquires ? holds.remove(operation.key()) : null;
+            if (ended != null) {
+                extend(ended, operation);
+                close(ended);
             }
             if (operation.type() == Operation.Type.OK || operation.type() == Operation.Type.FAIL) {
-                lastCompletion.put(operation.process(), i);
+                holds.values().forEach(hold -> extend(hold, operation));
+            }
+            if (acquires) {
+                holds.put(operation.key(), begin(call));
+            }
+            if (holds.isEmpty()) {
+                open.remove(operation.process());
             }
         }
-        open.forEach((holder, start) -> holds.add(
-                new Hold(holder.key(), holder.process(), start, lastCompletion.getOrDefault(holder.process(), start))));
-        holds.sort(Comparator.comparingInt(Hold::start));
-        return holds;
-    }
 
-    private static String message(History history, Hold first, Hold second) {
-        Operation acquire = history.get(second.start());
-        return "Lock held twice: " + acquire.describeProcess() + " acquired "
-                + (second.key() == null ? "the lock" : "lock " + second.key()) + Formats.at(acquire.time())
-                + ", while " + history.get(first.start()).describeProcess() + " still held it";
-    }
+        private Lock lockOf(OperationPair acquire) {
+            return locks.computeIfAbsent(acquire.response().key(), key -> new Lock());
+        }
 
-    private static List<Operation> evidence(History history, Hold first, Hold second) {
-        int[] indexes = {
-            history.pairOf(first.start()), first.start(), first.end(), history.pairOf(second.start()), second.start()
-        };
-        return Arrays.stream(indexes).mapToObj(history::get).toList();
-    }
+        private Hold begin(OperationPair acquire) {
+            acquired++;
+            Lock lock = lockOf(acquire);
+            lock.collecting.forEach(other -> other.later.add(acquire));
+            lock.collecting.removeIf(other -> other.later.size() >= evidence);
+            Hold hold = new Hold(acquire, ++lock.acquisitions);
+            lock.collecting.add(hold);
+            return hold;
+        }
 
-    private record Holder(@Nullable Object key, int process) {}
+        private void extend(Hold hold, Operation end) {
+            hold.end = end;
+            hold.acquisitionsAtEnd = lockOf(hold.acquire).acquisitions;
+            if (hold.acquisitionsAtEnd > hold.acquisitionsAtStart) {
+                findings.markViolated();
+            }
+        }
+
+        private void close(Hold hold) {
+            lockOf(hold.acquire).collecting.remove(hold);
+            long count = hold.acquisitionsAtEnd - hold.acquisitionsAtStart;
+            if (count > 0) {
+                overlaps += count;
+                hold.later.stream().limit(count).forEach(second -> first.add(new Overlap(hold, second)));
+                first.sort(ORDER);
+                first.subList(Math.min(evidence, first.size()), first.size()).clear();
+            }
+        }
+
+        private void report(Overlap overlap) {
+            OperationPair holder = overlap.first().acquire;
+            Operation acquire = overlap.second().response();
+            findings.add(
+                    HELD_TWICE,
+                    "Lock held twice: " + acquire.describeProcess() + " acquired "
+                            + (acquire.key() == null ? "the lock" : "lock " + acquire.key())
+                            + Formats.at(acquire.time()) + ", while "
+                            + holder.response().describeProcess()
+                            + " still held it",
+                    List.of(
+                            holder.invocation(),
+                            holder.response(),
+                            overlap.first().end,
+                            overlap.second().invocation(),
+                            acquire),
+                    Map.of("failing", acquire.index()));
+        }
+
+        @Override
+        protected CheckResult result() {
+            open.values().forEach(holds -> holds.values().forEach(this::close));
+            first.forEach(this::report);
+            for (long i = first.size(); i < overlaps; i++) {
+                findings.increment(HELD_TWICE);
+            }
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("acquired", acquired);
+            details.put("overlappingHolds", overlaps);
+            return findings.result(
+                    details,
+                    acquired == 0 ? "no lock was acquired" : null,
+                    "no overlap between holders in " + Formats.count(acquired, "lock acquisition"));
+        }
+    }
 }

@@ -2,11 +2,14 @@ package io.schism.checkers.monotonic;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * separately.
  *
  * <p>The anomaly is {@code non-monotonic-read}: a call returned a lower value than an earlier call, which had completed
- * before the later call was invoked. Runs in one pass and ignores the budget.
+ * before the later call was invoked. Incremental; retains the highest observation of each key, or of each key and
+ * process. Ignores the budget.
  */
-public final class Monotonic implements Checker {
+public final class Monotonic implements IncrementalChecker {
     private static final String NAME = "monotonic";
 
     private final Scope scope;
@@ -48,59 +52,65 @@ public final class Monotonic implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
-        Map<Series, Integer> highest = new HashMap<>();
-        Map<Integer, Integer> highestAtInvocation = new HashMap<>();
-        long observations = 0;
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (!operation.ofClient()) {
-                continue;
-            }
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check();
+    }
+
+    private final class Check extends PairedCheck {
+        private final Map<Series, OperationPair> highest = new HashMap<>();
+        private final Map<Integer, @Nullable OperationPair> highestAtInvocation = new HashMap<>();
+        private long observations;
+
+        Check() {
+            super(new ViolationCollector(NAME));
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
             Series series = new Series(operation.key(), scope == Scope.SESSION ? operation.process() : -1);
             if (operation.type() == Operation.Type.INVOKE) {
-                highestAtInvocation.put(operation.process(), highest.getOrDefault(series, History.NONE));
-                continue;
+                highestAtInvocation.put(operation.process(), highest.get(series));
+                return;
             }
-            Integer before = highestAtInvocation.remove(operation.process());
-            boolean argument = operation.value() != null
-                    && operation.value().equals(history.get(history.pairOf(i)).value());
-            if (operation.type() != Operation.Type.OK || argument || !(operation.value() instanceof Long value)) {
-                continue;
+            OperationPair before = highestAtInvocation.remove(operation.process());
+            if (operation.type() != Operation.Type.OK
+                    || !(operation.value() instanceof Long value)
+                    || value.equals(call.invocation().value())) {
+                return;
             }
             observations++;
-            if (before != null && before != History.NONE && value < valueAt(history, before)) {
-                reportDecrease(history, before, i, findings);
+            if (before != null && value < valueOf(before)) {
+                reportDecrease(before, call);
             }
-            Integer top = highest.get(series);
-            if (top == null || value > valueAt(history, top)) {
-                highest.put(series, i);
-            }
+            highest.merge(series, call, (top, next) -> value > valueOf(top) ? next : top);
         }
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("observations", observations);
-        details.put("regressions", findings.count("non-monotonic-read"));
-        return findings.result(
-                details,
-                observations == 0 ? "no ok operation returned an integer" : null,
-                "no value decreased in " + Formats.count(observations, "observation"));
+
+        private void reportDecrease(OperationPair before, OperationPair after) {
+            Operation higher = before.response();
+            Operation lower = after.response();
+            findings.add(
+                    "non-monotonic-read",
+                    "Non-monotonic read: " + lower.f() + " " + lower.origin() + " returned " + lower.value()
+                            + Formats.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
+                            + " had already returned " + higher.value() + Formats.at(higher.time()),
+                    List.of(before.invocation(), higher, after.invocation(), lower),
+                    Map.of("higher", valueOf(before), "lower", valueOf(after)));
+        }
+
+        @Override
+        protected CheckResult result() {
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("observations", observations);
+            details.put("regressions", findings.count("non-monotonic-read"));
+            return findings.result(
+                    details,
+                    observations == 0 ? "no ok operation returned an integer" : null,
+                    "no value decreased in " + Formats.count(observations, "observation"));
+        }
     }
 
-    private static long valueAt(History history, int index) {
-        return history.get(index).value() instanceof Long value ? value : Long.MIN_VALUE;
-    }
-
-    private static void reportDecrease(History history, int before, int after, ViolationCollector findings) {
-        Operation higher = history.get(before);
-        Operation lower = history.get(after);
-        findings.add(
-                "non-monotonic-read",
-                "Non-monotonic read: " + lower.f() + " " + lower.origin() + " returned " + lower.value()
-                        + Formats.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
-                        + " had already returned " + higher.value() + Formats.at(higher.time()),
-                List.of(history.get(history.pairOf(before)), higher, history.get(history.pairOf(after)), lower),
-                Map.of("higher", valueAt(history, before), "lower", valueAt(history, after)));
+    private static long valueOf(OperationPair call) {
+        return call.response().value() instanceof Long value ? value : Long.MIN_VALUE;
     }
 
     private record Series(@Nullable Object key, int process) {}

@@ -2,18 +2,23 @@ package io.schism.checkers.queue;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <p>An indeterminate enqueue may or may not have taken effect. An indeterminate dequeue may have removed one element,
  * and an indeterminate drain or batch any number; missing elements that these operations can account for are not
  * reported as lost. If elements are missing but none is provably lost, for example because the queue was never found
- * empty, the verdict is {@code unknown}. Runs in one pass and ignores the budget.
+ * empty, the verdict is {@code unknown}. Incremental; retains the enqueues and dequeues of every element. Only
+ * {@code unexpected} is certain before the end. Ignores the budget.
  */
-public final class TotalQueue implements Checker {
+public final class TotalQueue implements IncrementalChecker {
     private static final String NAME = "total-queue";
     private static final Set<String> OPERATIONS = Set.of("enqueue", "dequeue", "drain");
 
@@ -60,32 +66,42 @@ public final class TotalQueue implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
-        Map<@Nullable Object, QueueTracker> trackers = new LinkedHashMap<>();
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            findings.unsupported(history, i, OPERATIONS);
-            if (operation.ofClient()) {
-                trackers.computeIfAbsent(operation.key(), key -> new QueueTracker(history, initial, findings))
-                        .accept(i, operation);
-            }
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check();
+    }
+
+    private final class Check extends PairedCheck {
+        private final Map<@Nullable Object, QueueTracker> trackers = new LinkedHashMap<>();
+
+        Check() {
+            super(new ViolationCollector(NAME));
         }
-        Totals totals = new Totals();
-        trackers.values().forEach(tracker -> tracker.settle(totals));
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("attempted", totals.attempted);
-        details.put("acknowledged", totals.acknowledged);
-        details.put("dequeued", totals.dequeued);
-        details.put("recovered", totals.recovered);
-        details.put("duplicated", totals.duplicated);
-        details.put("lost", findings.count("lost"));
-        details.put("unexpected", findings.count("unexpected"));
-        details.put("missing", totals.missing);
-        return findings.result(
-                details,
-                unknownReason(totals),
-                Formats.count(totals.acknowledged, "acknowledged element") + ", none lost or duplicated");
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            findings.unsupported(call, OPERATIONS);
+            trackers.computeIfAbsent(operation.key(), key -> new QueueTracker(initial, findings))
+                    .accept(call, operation);
+        }
+
+        @Override
+        protected CheckResult result() {
+            Totals totals = new Totals();
+            trackers.values().forEach(tracker -> tracker.settle(totals));
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            details.put("attempted", totals.attempted);
+            details.put("acknowledged", totals.acknowledged);
+            details.put("dequeued", totals.dequeued);
+            details.put("recovered", totals.recovered);
+            details.put("duplicated", totals.duplicated);
+            details.put("lost", findings.count("lost"));
+            details.put("unexpected", findings.count("unexpected"));
+            details.put("missing", totals.missing);
+            return findings.result(
+                    details,
+                    unknownReason(totals),
+                    Formats.count(totals.acknowledged, "acknowledged element") + ", none lost or duplicated");
+        }
     }
 
     private static @Nullable String unknownReason(Totals totals) {
@@ -109,44 +125,44 @@ public final class TotalQueue implements Checker {
 
     /** Tracks the enqueues and dequeues of one queue. Not thread-safe. */
     static final class QueueTracker {
-        private final History history;
         private final ViolationCollector findings;
         private final Map<Object, Entry> entries = new LinkedHashMap<>();
         private long indeterminateDequeues;
         private boolean indeterminateDrain;
         private boolean listElements;
         private boolean batches;
-        private int lastEmptyInvocation = History.NONE;
+        /** The last-invoked call that found the queue empty. */
+        private @Nullable OperationPair lastEmpty;
+
         private long dequeued;
 
-        QueueTracker(History history, List<Object> initial, ViolationCollector findings) {
-            this.history = history;
+        QueueTracker(List<Object> initial, ViolationCollector findings) {
             this.findings = findings;
             this.listElements = initial.stream().anyMatch(List.class::isInstance);
             initial.forEach(element -> entries.computeIfAbsent(element, value -> new Entry()).initially++);
         }
 
-        /** The history indices of one element's non-failed enqueues and of the operations that dequeued it. */
+        /** One element's non-failed enqueues, and the calls that dequeued it. */
         private static final class Entry {
             /** The number of copies in the initial queue. */
             int initially;
 
-            final List<Integer> enqueued = new ArrayList<>(1);
-            final List<Integer> dequeued = new ArrayList<>(1);
+            final List<OperationPair> enqueued = new ArrayList<>(1);
+            final List<OperationPair> dequeued = new ArrayList<>(1);
         }
 
-        void accept(int index, Operation operation) {
+        void accept(OperationPair call, Operation operation) {
             switch (operation.f()) {
-                case "enqueue" -> enqueue(index, operation);
-                case "dequeue" -> dequeue(index, operation);
-                case "drain" -> drain(index, operation);
+                case "enqueue" -> enqueue(call, operation);
+                case "dequeue" -> dequeue(call, operation);
+                case "drain" -> drain(call, operation);
                 default -> {
                     // Not a queue operation.
                 }
             }
         }
 
-        private void enqueue(int index, Operation operation) {
+        private void enqueue(OperationPair call, Operation operation) {
             if (operation.type() != Operation.Type.INVOKE) {
                 return;
             }
@@ -155,75 +171,71 @@ public final class TotalQueue implements Checker {
                 return;
             }
             listElements |= operation.value() instanceof List<?>;
-            if (outcome(index) != Operation.Type.FAIL) {
+            if (call.outcome() != Operation.Type.FAIL) {
                 entries.computeIfAbsent(operation.value(), value -> new Entry())
                         .enqueued
-                        .add(index);
+                        .add(call);
             }
         }
 
-        private Operation.@Nullable Type outcome(int invocation) {
-            int pair = history.pairOf(invocation);
-            return pair == History.NONE ? null : history.get(pair).type();
-        }
-
-        private void dequeue(int index, Operation operation) {
+        private void dequeue(OperationPair call, Operation operation) {
             Operation.Type type = operation.type();
             if (type == Operation.Type.INVOKE) {
-                Operation.Type outcome = outcome(index);
-                indeterminateDequeues += outcome == null || outcome == Operation.Type.INFO ? 1 : 0;
+                indeterminateDequeues += call.outcome() == Operation.Type.INFO ? 1 : 0;
                 return;
             }
             if (type == Operation.Type.OK && operation.value() instanceof List<?> batch && !listElements) {
                 batches = true;
-                batch.forEach(element -> recordDequeue(element, index));
+                batch.forEach(element -> recordDequeue(element, call));
                 if (batch.isEmpty()) {
-                    emptySeen(index);
+                    emptySeen(call);
                 }
             } else if (type == Operation.Type.OK && operation.value() != null) {
-                recordDequeue(operation.value(), index);
+                recordDequeue(operation.value(), call);
             } else if (type == Operation.Type.OK
                     || (type == Operation.Type.FAIL && "empty".equals(operation.error()))) {
-                emptySeen(index);
+                emptySeen(call);
             }
         }
 
-        private void drain(int index, Operation operation) {
+        private void drain(OperationPair call, Operation operation) {
             if (operation.type() == Operation.Type.INVOKE) {
-                Operation.Type outcome = outcome(index);
-                indeterminateDrain |= outcome == null || outcome == Operation.Type.INFO;
+                indeterminateDrain |= call.outcome() == Operation.Type.INFO;
                 return;
             }
             if (operation.type() != Operation.Type.OK) {
                 return;
             }
             if (operation.value() instanceof List<?> drained) {
-                drained.forEach(element -> recordDequeue(element, index));
+                drained.forEach(element -> recordDequeue(element, call));
             } else if (operation.value() != null) {
                 findings.undecidable(operation, "a drain must return the list of removed elements");
                 return;
             }
-            emptySeen(index);
+            emptySeen(call);
         }
 
-        private void emptySeen(int completion) {
-            lastEmptyInvocation = Math.max(lastEmptyInvocation, history.pairOf(completion));
+        private void emptySeen(OperationPair call) {
+            if (lastEmpty == null
+                    || call.invocation().index() > lastEmpty.invocation().index()) {
+                lastEmpty = call;
+            }
         }
 
-        private void recordDequeue(@Nullable Object element, int index) {
+        private void recordDequeue(@Nullable Object element, OperationPair call) {
             Entry entry = element == null ? null : entries.get(element);
             dequeued++;
             if (element == null || entry == null) {
                 findings.add(
                         "unexpected",
-                        "Unexpected element: " + OperationLabel.of(history.get(index)) + " returned "
+                        "Unexpected element: " + OperationLabel.of(call.response()) + " returned "
                                 + Literal.of(element)
                                 + ", which no client had tried to enqueue, or whose enqueue failed",
-                        List.of(history.get(history.pairOf(index)), history.get(index)),
+                        call.operations(),
                         Map.of("element", String.valueOf(element)));
                 return;
             }
-            entry.dequeued.add(index);
+            entry.dequeued.add(call);
         }
 
         /** Compares enqueues with dequeues. Call once, after the last operation. */
@@ -235,7 +247,7 @@ public final class TotalQueue implements Checker {
             entries.forEach((element, entry) -> {
                 long acknowledged = entry.initially
                         + entry.enqueued.stream()
-                                .filter(index -> outcome(index) == Operation.Type.OK)
+                                .filter(call -> call.outcome() == Operation.Type.OK)
                                 .count();
                 int dequeueCount = entry.dequeued.size();
                 int attempted = entry.initially + entry.enqueued.size();
@@ -263,10 +275,12 @@ public final class TotalQueue implements Checker {
          * operation that found the queue empty.
          */
         private boolean isProvablyLost(Entry entry) {
-            return lastEmptyInvocation != History.NONE
+            OperationPair empty = lastEmpty;
+            return empty != null
                     && entry.enqueued.stream()
-                            .filter(index -> outcome(index) == Operation.Type.OK)
-                            .allMatch(index -> history.pairOf(index) < lastEmptyInvocation);
+                            .filter(call -> call.outcome() == Operation.Type.OK)
+                            .allMatch(call ->
+                                    call.response().index() < empty.invocation().index());
         }
 
         private void duplicated(Object element, Entry entry) {
@@ -286,14 +300,14 @@ public final class TotalQueue implements Checker {
 
         private void lost(Object element, Entry entry, long acknowledged) {
             List<Operation> evidence = new ArrayList<>(operations(entry));
-            evidence.add(history.get(lastEmptyInvocation));
-            evidence.add(history.get(history.pairOf(lastEmptyInvocation)));
+            OperationPair empty = Objects.requireNonNull(lastEmpty);
+            evidence.addAll(empty.operations());
             findings.add(
                     "lost",
                     "Lost element: " + Literal.of(element) + " was enqueued " + Formats.count(acknowledged, "time")
                             + initialNote(entry)
                             + " but returned " + Formats.count(entry.dequeued.size(), "time") + ", although a later "
-                            + OperationLabel.of(history.get(history.pairOf(lastEmptyInvocation)))
+                            + OperationLabel.of(empty.response())
                             + " left the queue empty"
                             + (indeterminateDequeues == 0
                                     ? ""
@@ -304,19 +318,10 @@ public final class TotalQueue implements Checker {
                     Map.of("element", element));
         }
 
-        private List<Operation> operations(Entry entry) {
-            List<Operation> evidence = new ArrayList<>();
-            for (int index : entry.enqueued) {
-                evidence.add(history.get(index));
-                if (history.pairOf(index) != History.NONE) {
-                    evidence.add(history.get(history.pairOf(index)));
-                }
-            }
-            for (int index : entry.dequeued) {
-                evidence.add(history.get(history.pairOf(index)));
-                evidence.add(history.get(index));
-            }
-            return evidence;
+        private static List<Operation> operations(Entry entry) {
+            return Stream.concat(entry.enqueued.stream(), entry.dequeued.stream())
+                    .flatMap(call -> call.operations().stream())
+                    .toList();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.Formats;
+import io.schism.checkers.LongSet;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;

@@ -2,9 +2,9 @@ package io.schism.checkers.set;
 
 import io.schism.checkers.OperationLabel;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,22 +18,22 @@ import org.jspecify.annotations.Nullable;
  * and unexpected elements. Not thread-safe.
  */
 final class ElementTracker {
-    private final History history;
     private final ViolationCollector findings;
     private final boolean repeats;
+    private final boolean linearizable;
     private final List<Element> elements = new ArrayList<>();
     private final Map<Object, Integer> elementIndices = new HashMap<>();
     private int[] lastSeenInRead = new int[64];
     private int reads;
 
     /** Creates a tracker for a set with the given initial elements. */
-    ElementTracker(History history, Set<Object> initial, boolean repeats, ViolationCollector findings) {
+    ElementTracker(Set<Object> initial, boolean repeats, boolean linearizable, ViolationCollector findings) {
         this.repeats = repeats;
-        this.history = history;
+        this.linearizable = linearizable;
         this.findings = findings;
         for (Object value : initial) {
             elementIndices.put(value, elements.size());
-            elements.add(new Element(value, History.NONE));
+            elements.add(new Element(value, null));
         }
     }
 
@@ -45,34 +45,24 @@ final class ElementTracker {
         return reads > 0;
     }
 
-    void accept(int index, Operation operation) {
-        if (operation.f().equals("add")) {
-            add(index, operation);
-        }
-        if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
-            read(index, operation);
-        }
-    }
-
-    private void add(int index, Operation add) {
-        if (add.type() == Operation.Type.INVOKE) {
-            begin(index, add);
-            return;
-        }
-        if (add.type() == Operation.Type.OK) {
-            Integer elementIndex =
-                    elementIndices.get(history.get(history.pairOf(index)).value());
+    void accept(Operation operation, OperationPair call) {
+        if (operation.f().equals("add") && operation.type() == Operation.Type.INVOKE) {
+            begin(call);
+        } else if (operation.f().equals("add") && operation.type() == Operation.Type.OK) {
+            Integer elementIndex = elementIndices.get(call.invocation().value());
             if (elementIndex != null) {
-                elements.get(elementIndex).known(index);
+                elements.get(elementIndex).known(call);
             }
+        } else if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
+            read(call, operation);
         }
     }
 
-    private void begin(int index, Operation add) {
-        int completion = history.pairOf(index);
-        if (completion != History.NONE && history.get(completion).type() == Operation.Type.FAIL) {
+    private void begin(OperationPair call) {
+        if (call.outcome() == Operation.Type.FAIL) {
             return; // The add failed, so reading its element is unexpected.
         }
+        Operation add = call.invocation();
         Object value = add.value();
         if (value == null) {
             findings.undecidable(add, "an add requires a non-null element");
@@ -84,10 +74,10 @@ final class ElementTracker {
             }
             return;
         }
-        elements.add(new Element(value, index));
+        elements.add(new Element(value, call));
     }
 
-    private void read(int index, Operation read) {
+    private void read(OperationPair call, Operation read) {
         if (read.value() != null && !(read.value() instanceof List<?>)) {
             findings.malformed(read, "a set read must return a list of elements");
             return;
@@ -97,7 +87,8 @@ final class ElementTracker {
         if (lastSeenInRead.length < elements.size()) {
             lastSeenInRead = Arrays.copyOf(lastSeenInRead, elements.size() * 2);
         }
-        int invocation = history.pairOf(index);
+        Operation invocation = call.invocation();
+        OperationPair retained = call.withoutResult();
         for (Object value : list) {
             Integer elementIndex = elementIndices.get(value);
             if (elementIndex == null) {
@@ -106,73 +97,77 @@ final class ElementTracker {
                 duplicated(value, invocation, read);
             } else {
                 lastSeenInRead[elementIndex] = reads;
-                elements.get(elementIndex).present(index);
+                elements.get(elementIndex).present(retained);
             }
         }
         for (int elementIndex = 0; elementIndex < elements.size(); elementIndex++) {
             if (lastSeenInRead[elementIndex] != reads) {
-                elements.get(elementIndex).absent(invocation, index);
+                Element element = elements.get(elementIndex);
+                element.absent(retained);
+                if (linearizable && element.missed()) {
+                    findings
+                            .markViolated(); // Later reads decide only whether the element is lost or the read is
+                                             // stale.
+                }
             }
         }
     }
 
-    private void unexpected(@Nullable Object value, int invocation, Operation read) {
+    private void unexpected(@Nullable Object value, Operation invocation, Operation read) {
         String element = String.valueOf(value);
         findings.add(
                 "unexpected",
                 "Unexpected element: " + OperationLabel.of(read) + " returned " + Literal.of(value)
                         + ", which no client had tried to add, or whose add failed",
-                List.of(history.get(invocation), ShortRead.of(read, value)),
+                List.of(invocation, ShortRead.of(read, value)),
                 Map.of("element", element));
     }
 
-    private void duplicated(Object value, int invocation, Operation read) {
+    private void duplicated(Object value, Operation invocation, Operation read) {
         findings.add(
                 "duplicated",
                 "Duplicate element: " + OperationLabel.of(read) + " returned " + Literal.of(value) + " more than once",
-                List.of(history.get(invocation), ShortRead.of(read, value)),
+                List.of(invocation, ShortRead.of(read, value)),
                 Map.of("element", value));
     }
 
-    /** The observations of one element, as history indices or {@link History#NONE}. Not thread-safe. */
+    /** The observations of one element. Reads are kept without their results. Not thread-safe. */
     static final class Element {
         final Object value;
-        /** The invocation of the add; {@link History#NONE} for an initial element. */
-        final int added;
-        /** The first completion of an add or read that confirmed the element; unused for an initial element. */
-        int known = History.NONE;
-        /** The latest completion of a read that returned the element. */
-        int lastPresent = History.NONE;
-        /** The completion of the last-invoked read that missed the element. */
-        int lastAbsent = History.NONE;
-        /** The invocation of the {@link #lastAbsent} read. */
-        int lastAbsentInvocation = History.NONE;
+        /** The add; null for an initial element. */
+        final @Nullable OperationPair added;
+        /** The first add or read that confirmed the element; null for an initial element. */
+        @Nullable OperationPair known;
+        /** The last-completed read that returned the element. */
+        @Nullable OperationPair lastPresent;
+        /** The last-invoked read that missed the element. */
+        @Nullable OperationPair lastAbsent;
 
-        Element(Object value, int added) {
+        Element(Object value, @Nullable OperationPair added) {
             this.value = value;
             this.added = added;
         }
 
         /** Returns whether the element was in the initial set. */
         boolean initial() {
-            return added == History.NONE;
+            return added == null;
         }
 
-        void known(int index) {
-            if (known == History.NONE && !initial()) {
-                known = index;
+        void known(OperationPair call) {
+            if (known == null && !initial()) {
+                known = call;
             }
         }
 
-        void present(int completion) {
-            known(completion);
-            lastPresent = completion;
+        void present(OperationPair read) {
+            known(read);
+            lastPresent = read;
         }
 
-        void absent(int invocation, int completion) {
-            if (invocation > lastAbsentInvocation) {
-                lastAbsentInvocation = invocation;
-                lastAbsent = completion;
+        void absent(OperationPair read) {
+            if (lastAbsent == null
+                    || read.invocation().index() > lastAbsent.invocation().index()) {
+                lastAbsent = read;
             }
         }
 
@@ -181,15 +176,21 @@ final class ElementTracker {
          * confirmed the element.
          */
         boolean missed() {
-            return (initial() || known != History.NONE) && lastAbsentInvocation > known;
+            return (initial() || known != null) && absentAfter(known);
         }
 
         boolean lost() {
-            return missed() && lastAbsentInvocation > lastPresent;
+            return missed() && absentAfter(lastPresent);
         }
 
         boolean stable() {
-            return lastPresent != History.NONE && !lost();
+            return lastPresent != null && !lost();
+        }
+
+        private boolean absentAfter(@Nullable OperationPair call) {
+            return lastAbsent != null
+                    && (call == null
+                            || lastAbsent.invocation().index() > call.response().index());
         }
     }
 }

@@ -4,13 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Anomalies: {@code duplicated} (the final read contains an element twice), {@code lost} (the final read lacks an
  * element that was acknowledged before the read was invoked) and {@code unexpected} (the final read contains an element
  * whose add failed or had not been invoked). Indeterminate adds and adds concurrent with the final read may be present
- * or absent. Runs in linear time and ignores the time budget.
+ * or absent. Incremental, but decided only at the end; retains every add and the last read of each set. Ignores the
+ * time budget.
  */
-public final class FinalSet implements Checker {
+public final class FinalSet implements IncrementalChecker {
     private static final String NAME = "set";
     private static final Set<String> OPERATIONS = Set.of("add", "read");
 
@@ -56,47 +61,58 @@ public final class FinalSet implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        Map<@Nullable Object, Integer> lastReads = new HashMap<>();
-        ViolationCollector findings = new ViolationCollector(NAME, budget);
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            findings.unsupported(history, i, OPERATIONS);
-            if (operation.ofClient() && operation.f().equals("read") && operation.type() == Operation.Type.OK) {
-                lastReads.put(operation.key(), i);
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check(budget);
+    }
+
+    private final class Check extends PairedCheck {
+        private final Map<@Nullable Object, OperationPair> lastReads = new HashMap<>();
+        private final List<OperationPair> adds = new ArrayList<>();
+
+        Check(Budget budget) {
+            super(new ViolationCollector(NAME, budget));
+        }
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            findings.unsupported(call, OPERATIONS);
+            if (operation.f().equals("read") && operation.type() == Operation.Type.OK) {
+                lastReads.put(operation.key(), call);
+            } else if (operation.f().equals("add") && operation.type() == Operation.Type.INVOKE) {
+                adds.add(call);
             }
         }
-        lastReads.values().removeIf(index -> {
-            Operation read = history.get(index);
-            boolean wellFormed = read.value() == null || read.value() instanceof List<?>;
-            if (!wellFormed) {
-                findings.malformed(read, "a set read must return a list of elements");
-            }
-            return !wellFormed;
-        });
-        Tally tally = new Tally(history, lastReads, initial, findings);
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            if (operation.ofClient() && operation.f().equals("add") && operation.type() == Operation.Type.INVOKE) {
-                tally.add(i, operation);
-            }
+
+        @Override
+        protected CheckResult result() {
+            lastReads.values().removeIf(call -> {
+                Operation read = call.response();
+                boolean wellFormed = read.value() == null || read.value() instanceof List<?>;
+                if (!wellFormed) {
+                    findings.malformed(read, "a set read must return a list of elements");
+                }
+                return !wellFormed;
+            });
+            Tally tally = new Tally(lastReads, initial, findings);
+            adds.forEach(tally::add);
+            tally.initial();
+            tally.duplicated();
+            tally.unexpected();
+            return findings.result(
+                    tally.details(),
+                    lastReads.isEmpty()
+                            ? "no read of the set succeeded"
+                            : tally.acknowledged == 0
+                                    ? "no acknowledged add precedes a successful read of its set"
+                                    : null,
+                    Formats.count(tally.acknowledged, "acknowledged add")
+                            + "; no lost, duplicate or unexpected element in the final read");
         }
-        tally.initial();
-        tally.duplicated();
-        tally.unexpected();
-        return findings.result(
-                tally.details(),
-                lastReads.isEmpty()
-                        ? "no read of the set succeeded"
-                        : tally.acknowledged == 0 ? "no acknowledged add precedes a successful read of its set" : null,
-                Formats.count(tally.acknowledged, "acknowledged add")
-                        + "; no lost, duplicate or unexpected element in the final read");
     }
 
     /** Compares adds with the last read of their key. */
     private static final class Tally {
-        private final History history;
-        private final Map<@Nullable Object, Integer> lastReads;
+        private final Map<@Nullable Object, OperationPair> lastReads;
         private final Set<Object> initial;
         private final ViolationCollector findings;
         private final Map<@Nullable Object, Set<Object>> read = new HashMap<>();
@@ -106,20 +122,15 @@ public final class FinalSet implements Checker {
         private long recovered;
         private long unchecked;
 
-        Tally(
-                History history,
-                Map<@Nullable Object, Integer> lastReads,
-                Set<Object> initial,
-                ViolationCollector findings) {
-            this.history = history;
+        Tally(Map<@Nullable Object, OperationPair> lastReads, Set<Object> initial, ViolationCollector findings) {
             this.lastReads = lastReads;
             this.initial = initial;
             this.findings = findings;
-            lastReads.forEach((key, index) -> read.put(key, new HashSet<>(elements(index))));
+            lastReads.forEach((key, call) -> read.put(key, new HashSet<>(elements(call))));
         }
 
-        private List<?> elements(int index) {
-            return history.get(index).value() instanceof List<?> list ? list : List.of();
+        private static List<?> elements(OperationPair call) {
+            return call.response().value() instanceof List<?> list ? list : List.of();
         }
 
         /** Reports initial elements that are missing from the final read. */
@@ -139,16 +150,17 @@ public final class FinalSet implements Checker {
             });
         }
 
-        void add(int index, Operation add) {
+        void add(OperationPair call) {
+            Operation add = call.invocation();
             attempted++;
             Object element = add.value();
             if (element == null) {
                 findings.undecidable(add, "an add requires a non-null element");
                 return;
             }
-            Operation completion = history.pairOf(index) == History.NONE ? null : history.get(history.pairOf(index));
-            Integer lastRead = lastReads.get(add.key());
-            if (lastRead == null || index > lastRead) {
+            Operation completion = call.completion();
+            OperationPair lastRead = lastReads.get(add.key());
+            if (lastRead == null || add.index() > lastRead.response().index()) {
                 unchecked++;
                 return;
             }
@@ -165,7 +177,7 @@ public final class FinalSet implements Checker {
             if (present) {
                 return;
             }
-            if (history.pairOf(index) > history.pairOf(lastRead)) {
+            if (completion.index() > lastRead.invocation().index()) {
                 unchecked++;
                 return;
             }
@@ -178,15 +190,15 @@ public final class FinalSet implements Checker {
         }
 
         void duplicated() {
-            lastReads.forEach((key, index) -> {
+            lastReads.forEach((key, call) -> {
                 Set<Object> seen = new HashSet<>();
-                for (Object element : elements(index)) {
+                for (Object element : elements(call)) {
                     if (!seen.add(element)) {
                         findings.add(
                                 "duplicated",
-                                "Duplicate element: " + finalRead(index) + " returned " + Literal.of(element)
+                                "Duplicate element: " + finalRead(call) + " returned " + Literal.of(element)
                                         + " more than once",
-                                List.of(reads(index, element)),
+                                List.of(reads(call, element)),
                                 details(element));
                     }
                 }
@@ -195,27 +207,26 @@ public final class FinalSet implements Checker {
 
         void unexpected() {
             read.forEach((key, elements) -> {
-                int index = requireNonNull(lastReads.get(key));
+                OperationPair call = requireNonNull(lastReads.get(key));
                 for (Object element : elements) {
                     if (element == null || !allowed.getOrDefault(key, Set.of()).contains(element)) {
                         findings.add(
                                 "unexpected",
-                                "Unexpected element: " + finalRead(index) + " returned " + Literal.of(element)
+                                "Unexpected element: " + finalRead(call) + " returned " + Literal.of(element)
                                         + ", which no client had tried to add, or whose add failed",
-                                List.of(reads(index, element)),
+                                List.of(reads(call, element)),
                                 details(element));
                     }
                 }
             });
         }
 
-        private String finalRead(int index) {
-            return "final " + OperationLabel.of(history.get(index));
+        private static String finalRead(OperationPair call) {
+            return "final " + OperationLabel.of(call.response());
         }
 
-        private Operation[] reads(int index, @Nullable Object element) {
-            Operation completion = history.get(index);
-            return new Operation[] {history.get(history.pairOf(index)), ShortRead.of(completion, element)};
+        private static Operation[] reads(OperationPair call, @Nullable Object element) {
+            return new Operation[] {call.invocation(), ShortRead.of(call.response(), element)};
         }
 
         private static Map<String, @Nullable Object> details(@Nullable Object element) {

@@ -2,21 +2,25 @@ package io.schism.checkers.set;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.OperationLabel;
+import io.schism.checkers.PairedCheck;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import io.schism.checkers.set.ElementTracker.Element;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An indeterminate add may take effect at any time, or never. Elements that are neither read nor lost count as
  * {@code neverRead}. Latencies are in milliseconds, from when an element became known to the last read that missed it
  * (stable latency) or returned it (lost latency). Takes O(elements × reads) time and ignores the time budget.
+ * Incremental; retains a few calls per element, but not the results of reads.
  */
-public final class SetFull implements Checker {
+public final class SetFull implements IncrementalChecker {
     private static final String NAME = "set-full";
     private static final Set<String> OPERATIONS = Set.of("add", "read");
     private static final double[] QUANTILES = {0, 0.5, 0.95, 0.99, 1};
@@ -86,38 +91,50 @@ public final class SetFull implements Checker {
     }
 
     @Override
-    public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME, budget);
-        Map<@Nullable Object, ElementTracker> trackers = new LinkedHashMap<>();
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            findings.unsupported(history, i, OPERATIONS);
-            if (operation.ofClient()) {
-                trackers.computeIfAbsent(
-                                operation.key(), key -> new ElementTracker(history, initial, repeats, findings))
-                        .accept(i, operation);
-            }
+    public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+        return new Check(budget, archive);
+    }
+
+    private final class Check extends PairedCheck {
+        private final HistoryArchive archive;
+        private final Map<@Nullable Object, ElementTracker> trackers = new LinkedHashMap<>();
+
+        Check(Budget budget, HistoryArchive archive) {
+            super(new ViolationCollector(NAME, budget));
+            this.archive = archive;
         }
-        Outcomes outcomes = new Outcomes(history, findings, linearizable);
-        trackers.values().forEach(tracker -> tracker.elements().forEach(outcomes::classify));
-        boolean anyRead = trackers.values().stream().anyMatch(ElementTracker::anyRead);
-        String unknownReason = !anyRead
-                ? "no read of the set succeeded"
-                : outcomes.stable() == 0 ? "no read returned an added element" : null;
-        return findings.result(
-                outcomes.details(),
-                unknownReason,
-                Formats.count(outcomes.stable(), "stable element") + ", none lost"
-                        + (outcomes.stale() == 0
-                                ? ""
-                                : "; stale reads missed " + Formats.count(outcomes.stale(), "element")));
+
+        @Override
+        protected void step(Operation operation, OperationPair call) {
+            findings.unsupported(call, OPERATIONS);
+            trackers.computeIfAbsent(
+                            operation.key(), key -> new ElementTracker(initial, repeats, linearizable, findings))
+                    .accept(operation, call);
+        }
+
+        @Override
+        protected CheckResult result() {
+            Outcomes outcomes = new Outcomes(archive, findings, linearizable);
+            trackers.values().forEach(tracker -> tracker.elements().forEach(outcomes::classify));
+            boolean anyRead = trackers.values().stream().anyMatch(ElementTracker::anyRead);
+            String unknownReason = !anyRead
+                    ? "no read of the set succeeded"
+                    : outcomes.stable() == 0 ? "no read returned an added element" : null;
+            return findings.result(
+                    outcomes.details(),
+                    unknownReason,
+                    Formats.count(outcomes.stable(), "stable element") + ", none lost"
+                            + (outcomes.stale() == 0
+                                    ? ""
+                                    : "; stale reads missed " + Formats.count(outcomes.stale(), "element")));
+        }
     }
 
     /** Classifies elements as stable, stale, lost or never read, and collects their latencies. Not thread-safe. */
     static final class Outcomes {
         private static final double NANOS = 1e6;
 
-        private final History history;
+        private final HistoryArchive archive;
         private final ViolationCollector findings;
         private final boolean linearizable;
         private final List<Double> stableLatencies = new ArrayList<>();
@@ -127,8 +144,8 @@ public final class SetFull implements Checker {
         private long stale;
         private long neverRead;
 
-        Outcomes(History history, ViolationCollector findings, boolean linearizable) {
-            this.history = history;
+        Outcomes(HistoryArchive archive, ViolationCollector findings, boolean linearizable) {
+            this.archive = archive;
             this.findings = findings;
             this.linearizable = linearizable;
         }
@@ -152,7 +169,8 @@ public final class SetFull implements Checker {
                 return;
             }
             stable++;
-            stableLatencies.add(element.missed() ? latency(element.known, element.lastAbsentInvocation) : 0.0);
+            stableLatencies.add(
+                    element.missed() ? latency(element.known, miss(element).invocation()) : 0.0);
             if (element.missed()) {
                 stale++;
                 if (linearizable) {
@@ -162,22 +180,22 @@ public final class SetFull implements Checker {
         }
 
         private void lost(Element element) {
-            boolean seen = element.lastPresent != History.NONE;
-            double latency = seen ? latency(element.known, element.lastPresent) : 0.0;
+            OperationPair seen = element.lastPresent;
+            double latency = seen == null ? 0.0 : latency(element.known, seen.response());
             lostLatencies.add(latency);
             findings.add(
                     "lost",
-                    "Lost element: " + describeMiss(element) + (seen ? "; no later read returned it" : ""),
-                    evidence(element),
+                    "Lost element: " + describeMiss(element) + (seen != null ? "; no later read returned it" : ""),
+                    evidence("lost", element),
                     details(element, latency));
         }
 
         private void stale(Element element) {
-            double latency = latency(element.known, element.lastAbsentInvocation);
+            double latency = latency(element.known, miss(element).invocation());
             findings.add(
                     "stale",
                     "Stale read: " + describeMiss(element) + "; a concurrent or later read returned it",
-                    evidence(element),
+                    evidence("stale", element),
                     details(element, latency));
         }
 
@@ -185,44 +203,49 @@ public final class SetFull implements Checker {
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("element", element.value);
             details.put("latencyMs", latency);
-            details.put("failing", history.get(element.lastAbsent).index());
+            details.put("failing", miss(element).response().index());
             return details;
         }
 
         private String describeMiss(Element element) {
-            return OperationLabel.of(history.get(element.lastAbsent)) + " did not return " + Literal.of(element.value)
+            return OperationLabel.of(miss(element).response()) + " did not return " + Literal.of(element.value)
                     + ", although " + howKnown(element);
         }
 
         private String howKnown(Element element) {
-            if (element.initial()) {
+            if (element.known == null) {
                 return "it was in the initial set";
             }
-            Operation known = history.get(element.known);
+            Operation known = element.known.response();
             return OperationLabel.of(known) + " had already "
                     + (known.f().equals("add") ? "acknowledged it" : "returned it");
         }
 
-        private List<Operation> evidence(Element element) {
-            return IntStream.of(element.added, element.known, element.lastPresent, element.lastAbsent)
-                    .filter(index -> index != History.NONE)
-                    .flatMap(index -> IntStream.of(index, history.pairOf(index)))
-                    .filter(index -> index != History.NONE)
-                    .sorted()
-                    .distinct()
-                    .mapToObj(index -> abbreviated(element, index))
+        private static OperationPair miss(Element element) {
+            return Objects.requireNonNull(element.lastAbsent);
+        }
+
+        /** Returns the calls of an element. The results of its reads come from the archive if they will be shown. */
+        private List<Operation> evidence(String title, Element element) {
+            List<Operation> operations = Stream.of(
+                            element.added, element.known, element.lastPresent, element.lastAbsent)
+                    .flatMap(call -> call == null ? Stream.empty() : call.operations().stream())
+                    .toList();
+            if (!findings.keepsEvidence(title)) {
+                return operations;
+            }
+            Map<Long, Operation> archived =
+                    archive.operations(operations.stream().map(Operation::index).toList());
+            return operations.stream()
+                    .map(operation -> archived.getOrDefault(operation.index(), operation))
+                    .map(operation -> operation.f().equals("read") ? ShortRead.of(operation, element.value) : operation)
                     .toList();
         }
 
-        private Operation abbreviated(Element element, int index) {
-            Operation operation = history.get(index);
-            return operation.f().equals("read") ? ShortRead.of(operation, element.value) : operation;
-        }
-
-        /** Returns the milliseconds between two history indices, or 0 if the history has no timestamps. */
-        private double latency(int from, int to) {
-            long since = from == History.NONE ? 0 : history.get(from).time();
-            return Math.max(0, history.get(to).time() - since) / NANOS;
+        /** Returns the milliseconds from a completion, or from the start, to an operation; 0 without timestamps. */
+        private static double latency(@Nullable OperationPair from, Operation to) {
+            long since = from == null ? 0 : from.response().time();
+            return Math.max(0, to.time() - since) / NANOS;
         }
 
         Map<String, @Nullable Object> details() {

@@ -1,18 +1,18 @@
-package io.schism.checkers.replay;
+package io.schism.checkers;
 
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A growing set of numbers that takes 8 bytes per element. Not thread-safe. */
-final class LongSet {
-    private static final int BATCH = 1024;
+/** A growing set of numbers that takes about 8 bytes per element. Not thread-safe. */
+public final class LongSet {
+    private static final int MIN_BATCH = 1024;
 
     private long[] sorted = {};
     private final Set<Long> recent = new HashSet<>();
 
     /** Returns a 64-bit FNV-1a hash. */
-    static long hash(String text) {
+    public static long hash(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < text.length(); i++) {
             hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
@@ -20,17 +20,24 @@ final class LongSet {
         return hash;
     }
 
-    boolean contains(long element) {
+    public boolean contains(long element) {
         return recent.contains(element) || Arrays.binarySearch(sorted, element) >= 0;
     }
 
-    void add(long element) {
-        if (!contains(element) && recent.add(element) && recent.size() >= BATCH) {
+    /** Adds an element, and returns whether it is new. */
+    public boolean add(long element) {
+        if (contains(element)) {
+            return false;
+        }
+        recent.add(element);
+        if (recent.size() >= Math.max(MIN_BATCH, sorted.length / 64)) {
             merge();
         }
+        return true;
     }
 
-    long bytes() {
+    /** Returns the approximate size on the heap. */
+    public long bytes() {
         return (long) Long.BYTES * (sorted.length + recent.size());
     }
 
