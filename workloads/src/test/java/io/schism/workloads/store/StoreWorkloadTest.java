@@ -2,10 +2,13 @@ package io.schism.workloads.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.Replay;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.LockStore;
@@ -17,6 +20,7 @@ import io.schism.workloads.memory.SimulatedRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StoreWorkloadTest {
@@ -56,6 +60,26 @@ class StoreWorkloadTest {
         assertThat(count(all, "txn", "at=")).isPositive();
         assertThat(count(none, "compact", "")).isZero();
         assertThat(count(none, "txn", "at=")).isZero();
+    }
+
+    /** The checker gets no archive, so any request for a revision outside its window would make the verdict unknown. */
+    @Test
+    @Tag("soak")
+    void staysWithinTheWindowOfTheChecker() {
+        WorkloadOptions options = WorkloadOptions.builder()
+                .nodes(3)
+                .concurrency(24)
+                .rate(1_000)
+                .capabilities(EVERYTHING)
+                .timeLimit(Duration.ofSeconds(300))
+                .build();
+        History history = SimulatedRun.run(new StoreWorkload(), options, MemoryCluster.with(Bug.NONE));
+        IncrementalCheck check = new Replay().start(Budget.ofDefaults(), (from, to, consumer) -> {});
+        history.operations().forEach(check::accept);
+        CheckResult result = check.finish();
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+        assertThat((Long) result.details().get("revisions")).isGreaterThan(3L * Replay.WINDOW_REVISIONS / 2);
     }
 
     @Test
