@@ -71,7 +71,7 @@ public final class UniqueIdsWorkload implements SessionWorkload {
         }
         return List.of(
                 new UniqueIds(),
-                new ConditionalChecker(
+                new ConditionalChecker.Incremental(
                         operation -> operation.type() == Operation.Type.OK && operation.value() instanceof Long,
                         new Monotonic(Monotonic.Scope.REALTIME)));
     }

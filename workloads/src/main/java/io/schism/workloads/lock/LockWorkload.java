@@ -192,7 +192,9 @@ public final class LockWorkload implements SessionWorkload {
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         return guard == Guard.NONE
-                ? List.of(new ConditionalChecker(LockWorkload::hasToken, new Fencing()), new MutualExclusion())
+                ? List.of(
+                        new ConditionalChecker.Incremental(LockWorkload::hasToken, new Fencing()),
+                        new MutualExclusion())
                 : List.of(new Fencing());
     }
 
