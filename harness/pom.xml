@@ -14,6 +14,7 @@
   <modules>
     <module>api</module>
     <module>support</module>
+    <module>state-machine</module>
     <module>environments/linux</module>
     <module>environments/local</module>
     <module>environments/docker</module>

@@ -1,7 +1,6 @@
 package io.schism.harness.system.ratis;
 
 import io.grpc.MethodDescriptor;
-import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.harness.system.channel.PinnedChannel;
@@ -9,6 +8,7 @@ import io.schism.harness.system.ratis.store.NodeReport;
 import io.schism.harness.system.ratis.store.Reply;
 import io.schism.harness.system.ratis.store.Request;
 import io.schism.harness.system.ratis.store.Wire;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayInputStream;
@@ -37,18 +37,21 @@ final class NodeRpc {
         throw unexpected(reply);
     }
 
-    /** Executes a key-value request. */
-    static StoreResponse execute(PinnedChannel channel, StoreRequest request) {
-        Reply reply = call(channel, new Request.Execute(request, false));
+    /** Executes a request of the state machine and returns its response. */
+    static byte[] execute(PinnedChannel channel, byte[] command) {
+        Reply reply = call(channel, new Request.Execute(command, false));
         if (reply instanceof Reply.Result result) {
-            return StoreResponse.of(request, OperationJson.readValue(result.json()));
+            return result.response();
         }
         throw unexpected(reply);
     }
 
     /** Reads an arbitrary key as a health check. The key need not exist. */
     static StoreResponse read(PinnedChannel channel) {
-        return execute(channel, new StoreRequest.Get("healthy"));
+        // The session is not closed, because the caller owns the channel.
+        return RatisSession.create(channel, false)
+                .require(RevisionedStore.class)
+                .execute(new StoreRequest.Get("healthy"));
     }
 
     /** Sends an admin request and returns the log index from the response. */
@@ -60,7 +63,7 @@ final class NodeRpc {
         throw unexpected(reply);
     }
 
-    /** Returns the node's state, serialized by {@link io.schism.harness.system.ratis.store.KeyValueStore#save}. */
+    /** Returns the node's state, serialized by {@link io.schism.statemachine.KeyValueStateMachine#save}. */
     static byte[] state(PinnedChannel channel) {
         Reply reply = call(channel, new Request.State());
         if (reply instanceof Reply.StateDump saved) {

@@ -1,14 +1,12 @@
 package io.schism.harness.system.ratis.node;
 
-import io.schism.checkers.replay.StoreRequest;
 import io.schism.harness.system.ratis.node.NodeOptions.ReadMode;
 import io.schism.harness.system.ratis.store.NodeReport;
 import io.schism.harness.system.ratis.store.Reply;
 import io.schism.harness.system.ratis.store.Request;
-import io.schism.harness.system.ratis.store.Wire;
+import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -49,8 +47,7 @@ final class LocalServer {
     /** Timeout for a leadership transfer, during which the leader rejects all requests. */
     private static final long TRANSFER_TIMEOUT_MS = 2_000;
     /** A no-op entry that confirms leadership, because a stale leader cannot commit it. */
-    private static final Message BARRIER =
-            ReplicatedStore.message(Wire.encode(new Request.Execute(new StoreRequest.Get("barrier"), false)));
+    private static final Message BARRIER = ReplicatedStore.message(KeyValueStateMachine.noOp());
 
     private final RaftServer server;
     private final ReplicatedStore stateMachine;
@@ -90,7 +87,7 @@ final class LocalServer {
                         : stateMachine
                                 .query(query)
                                 .thenApply(response ->
-                                        Wire.reply(response.getContent().toByteArray())));
+                                        new Reply.Result(response.getContent().toByteArray())));
     }
 
     private CompletableFuture<Reply> submit(Message content, RaftClientRequest.Type type) {
@@ -111,7 +108,7 @@ final class LocalServer {
         }
         return toReply(submitted, callId, reply -> {
             Message message = reply.getMessage();
-            return Wire.reply(message.getContent().toByteArray());
+            return new Reply.Result(message.getContent().toByteArray());
         });
     }
 
@@ -224,19 +221,15 @@ final class LocalServer {
                                 || rpc.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED));
     }
 
-    /** Returns the changes that this node has applied since log index {@code from}, inclusive. */
-    Reply changes(long from) {
-        return stateMachine
-                .store()
-                .changes(from)
-                .<Reply>map(Wire::result)
-                .orElseGet(() -> new Reply.Failure(Kind.COMPACTED, "revision " + from + " has been compacted"));
+    /** Serves a request from this node's state, without consulting other nodes. */
+    Reply readLocally(byte[] query) {
+        return new Reply.Result(stateMachine.store().read(query));
     }
 
     /** Returns this node's serialized state. */
     Reply state() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        stateMachine.store().save(new DataOutputStream(bytes));
+        stateMachine.store().save(bytes);
         return new Reply.StateDump(bytes.toByteArray());
     }
 

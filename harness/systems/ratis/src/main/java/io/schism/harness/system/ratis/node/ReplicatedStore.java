@@ -1,18 +1,10 @@
 package io.schism.harness.system.ratis.node;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.harness.system.ratis.store.KeyValueStore;
-import io.schism.harness.system.ratis.store.Reply;
-import io.schism.harness.system.ratis.store.Request;
-import io.schism.harness.system.ratis.store.Wire;
-import io.schism.workloads.client.StoreException;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.schism.statemachine.KeyValueStateMachine;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -51,7 +43,9 @@ final class ReplicatedStore extends BaseStateMachine {
     private static final int DISK_FAILED = 74;
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
-    private final KeyValueStore store = new KeyValueStore();
+    /** Snapshots carry no change history, so a node that installs one reports older revisions as compacted. */
+    private final KeyValueStateMachine store = new KeyValueStateMachine(0);
+
     private final boolean commonBootstrap;
     private final Path restoreFile;
     private final Set<Long> proposed = ConcurrentHashMap.newKeySet();
@@ -72,7 +66,7 @@ final class ReplicatedStore extends BaseStateMachine {
         this.restoreFile = restoreFile;
     }
 
-    KeyValueStore store() {
+    KeyValueStateMachine store() {
         return store;
     }
 
@@ -104,7 +98,7 @@ final class ReplicatedStore extends BaseStateMachine {
     private void writeInitialSnapshot() throws IOException {
         if (Files.exists(restoreFile)) {
             load(restoreFile);
-            save(TermIndex.valueOf(1, store.lastAppliedIndex()));
+            save(TermIndex.valueOf(1, store.appliedIndex()));
         } else if (commonBootstrap) {
             save(TermIndex.valueOf(0, 0));
         }
@@ -153,24 +147,15 @@ final class ReplicatedStore extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = context.getLogEntry();
         byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
-        StoreRequest request = ((Request.Execute) Wire.request(command)).request();
-        Reply reply = Wire.result(store.apply(entry.getIndex(), command, request));
+        byte[] response = store.apply(entry.getIndex(), command);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        return CompletableFuture.completedFuture(message(Wire.encode(reply)));
+        return CompletableFuture.completedFuture(message(response));
     }
 
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(message(Wire.encode(
-                executeRead((Request.Execute) Wire.request(request.getContent().toByteArray())))));
-    }
-
-    private Reply executeRead(Request.Execute query) {
-        try {
-            return Wire.result(store.read(query.request()));
-        } catch (StoreException failure) {
-            return new Reply.Failure(failure.kind(), String.valueOf(failure.getMessage()));
-        }
+        return CompletableFuture.completedFuture(
+                message(store.read(request.getContent().toByteArray())));
     }
 
     /** Takes a snapshot. Runs on the apply thread, so the state is consistent with the last applied index. */
@@ -187,10 +172,8 @@ final class ReplicatedStore extends BaseStateMachine {
     private void save(TermIndex last) throws IOException {
         File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
         Path tempFile = file.toPath().resolveSibling(file.getName() + ".unfinished");
-        try (FileOutputStream bytes = new FileOutputStream(tempFile.toFile());
-                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(bytes))) {
-            store.save(out);
-            out.flush();
+        try (FileOutputStream bytes = new FileOutputStream(tempFile.toFile())) {
+            store.save(bytes);
             bytes.getFD().sync();
         }
         Files.move(tempFile, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -212,7 +195,7 @@ final class ReplicatedStore extends BaseStateMachine {
     }
 
     private void load(Path file) throws IOException {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+        try (InputStream in = Files.newInputStream(file)) {
             store.load(in);
         }
     }

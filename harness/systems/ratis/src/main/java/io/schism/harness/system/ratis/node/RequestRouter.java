@@ -1,10 +1,10 @@
 package io.schism.harness.system.ratis.node;
 
-import io.schism.checkers.replay.StoreRequest;
 import io.schism.harness.system.ratis.node.NodeOptions.ReadMode;
 import io.schism.harness.system.ratis.store.Reply;
 import io.schism.harness.system.ratis.store.Request;
 import io.schism.harness.system.ratis.store.Wire;
+import io.schism.statemachine.Route;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,8 +48,8 @@ final class RequestRouter {
             if (request instanceof Request.Inspect inspect) {
                 return CompletableFuture.completedFuture(new Reply.Status(server.report(inspect.index())));
             }
-            if (request instanceof Request.Execute ask && ask.request() instanceof StoreRequest.Changes changes) {
-                return CompletableFuture.completedFuture(server.changes(changes.from()));
+            if (request instanceof Request.Execute ask && Route.of(ask.command()) == Route.LOCAL) {
+                return CompletableFuture.completedFuture(server.readLocally(ask.command()));
             }
             if (request instanceof Request.State) {
                 return CompletableFuture.completedFuture(server.state());
@@ -79,10 +79,10 @@ final class RequestRouter {
     private record Call(boolean readOnly, boolean forwarded, Message content, Request forwardRequest) {
         Call(Request.Execute ask) {
             this(
-                    ask.request().readOnly(),
+                    Route.of(ask.command()) == Route.READ,
                     ask.forwarded(),
-                    ReplicatedStore.message(Wire.encode(ask)),
-                    new Request.Execute(ask.request(), true));
+                    ReplicatedStore.message(ask.command()),
+                    new Request.Execute(ask.command(), true));
         }
     }
 

@@ -5,12 +5,8 @@ import java.util.List;
 
 /** A response from a node. */
 public sealed interface Reply {
-    /**
-     * The result of a {@link Request.Execute}.
-     *
-     * @param json the serialized {@link io.schism.checkers.replay.StoreResponse#json}; parsing it requires the request
-     */
-    record Result(String json) implements Reply {}
+    /** The state machine's response to a {@link Request.Execute}. The receiver owns the array. */
+    record Result(byte[] response) implements Reply {}
 
     /**
      * The result of a successful admin request.
@@ -19,7 +15,7 @@ public sealed interface Reply {
      */
     record Done(long index) implements Reply {}
 
-    /** The node's state, serialized by {@link KeyValueStore#save}. The receiver owns the array. */
+    /** The node's state, serialized by {@link io.schism.statemachine.KeyValueStateMachine#save}. The receiver owns the array. */
     @SuppressWarnings("ArrayRecordComponent") // only sent, never compared
     record StateDump(byte[] state) implements Reply {}
 

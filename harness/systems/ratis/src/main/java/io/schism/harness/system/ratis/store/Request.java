@@ -1,16 +1,14 @@
 package io.schism.harness.system.ratis.store;
 
-import io.schism.checkers.replay.StoreRequest;
-
 /** A request to a node. */
 public sealed interface Request {
     /**
-     * Executes a key-value request; the result includes its log index. {@link StoreRequest.Changes} is served from the
-     * node's local state and never goes through the log.
+     * Executes a request of the state machine.
      *
+     * @param command the request, which the receiver owns
      * @param forwarded whether another node forwarded the request, in which case it is not forwarded again
      */
-    record Execute(StoreRequest request, boolean forwarded) implements Request {}
+    record Execute(byte[] command, boolean forwarded) implements Request {}
 
     /**
      * Requests the node's status. Never goes through the log.

@@ -1,8 +1,5 @@
 package io.schism.harness.system.ratis.store;
 
-import io.schism.checkers.history.OperationJson;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary encoding of requests and replies, for the network and the Raft log. It is unversioned because all nodes
+ * The binary encoding of requests and replies. It is unversioned because all nodes
  * run the same build, and hand-written because loading Jackson's mapper would slow down node startup.
  */
 public final class Wire {
@@ -30,8 +27,7 @@ public final class Wire {
             if (request instanceof Request.Execute execute) {
                 out.writeByte(0);
                 out.writeBoolean(execute.forwarded());
-                write(out, execute.request().f());
-                write(out, OperationJson.text(execute.request().json()));
+                out.write(execute.command());
             }
             if (request instanceof Request.State) {
                 out.writeByte(2);
@@ -84,7 +80,7 @@ public final class Wire {
             }
             if (reply instanceof Reply.Result result) {
                 out.writeByte(0);
-                write(out, result.json());
+                out.write(result.response());
             }
             if (reply instanceof Reply.StateDump saved) {
                 out.writeByte(5);
@@ -108,7 +104,7 @@ public final class Wire {
         return read(bytes, in -> {
             int tag = in.readByte();
             return switch (tag) {
-                case 0 -> new Reply.Result(string(in));
+                case 0 -> new Reply.Result(in.readAllBytes());
                 case 1 -> new Reply.Status(report(in));
                 case 2 -> new Reply.Failure(Kind.values()[in.readByte()], string(in));
                 case 3 -> new Reply.Done(in.readLong());
@@ -119,14 +115,9 @@ public final class Wire {
         });
     }
 
-    /** Wraps a store response in a reply, as JSON text. */
-    public static Reply result(StoreResponse response) {
-        return new Reply.Result(OperationJson.text(response.json()));
-    }
-
     private static Request execute(DataInputStream in) throws IOException {
         boolean forwarded = in.readBoolean();
-        return new Request.Execute(StoreRequest.of(string(in), OperationJson.readValue(string(in))), forwarded);
+        return new Request.Execute(in.readAllBytes(), forwarded);
     }
 
     private static Reply memberList(DataInputStream in) throws IOException {
@@ -169,16 +160,14 @@ public final class Wire {
                 in.readLong());
     }
 
-    /**
-     * Writes a four-byte length followed by UTF-8. {@code writeUTF} is limited to 64 KB, which appended lists exceed.
-     */
-    static void write(DataOutputStream out, String string) throws IOException {
+    /** Writes a four-byte length followed by UTF-8. */
+    private static void write(DataOutputStream out, String string) throws IOException {
         byte[] bytes = string.getBytes(StandardCharsets.UTF_8);
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
-    static String string(DataInputStream in) throws IOException {
+    private static String string(DataInputStream in) throws IOException {
         return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
     }
 

@@ -1,7 +1,6 @@
 /**
- * The replicated state of a node ({@link io.schism.harness.system.ratis.store.KeyValueStore}) and the messages that
- * clients exchange with it ({@link io.schism.harness.system.ratis.store.Request} and
- * {@link io.schism.harness.system.ratis.store.Reply}, encoded by {@link io.schism.harness.system.ratis.store.Wire}).
+ * The messages that clients exchange with a node: {@link io.schism.harness.system.ratis.store.Request} and
+ * {@link io.schism.harness.system.ratis.store.Reply}, encoded by {@link io.schism.harness.system.ratis.store.Wire}.
  */
 @NullMarked
 package io.schism.harness.system.ratis.store;

@@ -1,4 +1,4 @@
-package io.schism.harness.system.ratis.store;
+package io.schism.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,7 +33,7 @@ class KeyValueStoreTest {
     private static final KeyRange ALL = new KeyRange("", "z");
 
     private static StoreResponse apply(KeyValueStore store, long index, StoreRequest request) {
-        return store.apply(index, Wire.encode(new Request.Execute(request, false)), request);
+        return store.apply(index, Messages.request(Route.WRITE, request.f(), request.json()), request);
     }
 
     private static Put put(String key, String value) {
@@ -100,7 +100,7 @@ class KeyValueStoreTest {
         apply(original, 1, put("a", "1"));
         apply(original, 2, put("b", "2"));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        original.save(new DataOutputStream(bytes));
+        original.save(new DataOutputStream(bytes), 0);
         copy.load(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
         assertThat(copy.digestAt(2)).isEqualTo(original.digestAt(2));
 
@@ -138,7 +138,7 @@ class KeyValueStoreTest {
         put(1, "a", "1");
         put(2, "b", "2");
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        store.save(new DataOutputStream(bytes));
+        store.save(new DataOutputStream(bytes), 0);
         KeyValueStore copy = new KeyValueStore();
         copy.load(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
         KeyRange all = new KeyRange("a", "z");

@@ -1,4 +1,4 @@
-package io.schism.harness.system.ratis.store;
+package io.schism.statemachine;
 
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Deterministic: the same requests at the same log indices produce the same state and digest on every node.
  * Thread-safe.
  */
-public final class KeyValueStore implements Keyspace {
+final class KeyValueStore implements Keyspace {
     private static final int MAX_DIGESTS = 20_000;
     private static final int MAX_CHANGES = 200_000;
     /**
@@ -35,9 +35,12 @@ public final class KeyValueStore implements Keyspace {
 
     private static final int MAX_CHANGES_PER_RESPONSE = 5_000;
 
+    /** The approximate size of a change in a snapshot, without its value. */
+    private static final int CHANGE_BYTES = 40;
+
     private final TreeMap<String, Entry> entries = new TreeMap<>();
     private final TreeMap<Long, Long> digests = new TreeMap<>();
-    /** The change history, in revision order. Old changes are compacted, and snapshots do not include it. */
+    /** The change history, in revision order. Old changes are compacted. */
     private final List<Entry> changes = new ArrayList<>();
 
     /** Total length of the values in the change history. */
@@ -49,7 +52,7 @@ public final class KeyValueStore implements Keyspace {
     private long contentDigest;
 
     /** Applies the request at this log index. */
-    public synchronized StoreResponse apply(long index, byte[] command, StoreRequest request) {
+    synchronized StoreResponse apply(long index, byte[] command, StoreRequest request) {
         StoreResponse response = RequestInterpreter.run(request, this, index);
         chainDigest = Digest.chained(chainDigest, index, command, contentDigest);
         digests.put(index, chainDigest);
@@ -65,7 +68,7 @@ public final class KeyValueStore implements Keyspace {
     }
 
     /** Executes a read-only request against the current state. */
-    public synchronized StoreResponse read(StoreRequest request) {
+    synchronized StoreResponse read(StoreRequest request) {
         if (!request.readOnly()) {
             throw new IllegalArgumentException("write requests must go through the Raft log");
         }
@@ -77,7 +80,7 @@ public final class KeyValueStore implements Keyspace {
      *
      * @return empty if that index has been compacted
      */
-    public synchronized Optional<WatchResponse> changes(long from) {
+    synchronized Optional<WatchResponse> changes(long from) {
         if (from <= compactedIndex) {
             return Optional.empty();
         }
@@ -145,49 +148,86 @@ public final class KeyValueStore implements Keyspace {
     }
 
     /** Returns the log index of the last applied request, or 0 if there is none. */
-    public synchronized long lastAppliedIndex() {
+    synchronized long lastAppliedIndex() {
         return digests.isEmpty() ? 0 : digests.lastKey();
     }
 
     /** Returns the state digest at this log index, or empty if it is no longer retained. */
-    public synchronized Optional<Long> digestAt(long index) {
+    synchronized Optional<Long> digestAt(long index) {
         return Optional.ofNullable(digests.floorEntry(index)).map(Map.Entry::getValue);
     }
 
-    /** Serializes the current state, without the change history. */
-    public synchronized void save(DataOutputStream out) throws IOException {
+    /** Serializes the current state, and the most recent changes that fit into about {@code historyBytes}. */
+    synchronized void save(DataOutputStream out, int historyBytes) throws IOException {
+        int first = changes.size();
+        for (long size = 0; first > 0; first--) {
+            size += CHANGE_BYTES + length(changes.get(first - 1));
+            if (size > historyBytes) {
+                break;
+            }
+        }
+        long compacted = first == 0 ? compactedIndex : changes.get(first - 1).modRevision();
         out.writeLong(chainDigest);
         out.writeLong(lastAppliedIndex());
-        out.writeInt(entries.size());
-        for (Map.Entry<String, Entry> each : entries.entrySet()) {
-            Wire.write(out, each.getKey());
-            Wire.write(out, value(each.getValue()));
-            out.writeLong(each.getValue().version());
-            out.writeLong(each.getValue().createRevision());
-            out.writeLong(each.getValue().modRevision());
-        }
+        out.writeLong(compacted);
+        write(out, List.copyOf(entries.values()));
+        write(
+                out,
+                changes.stream()
+                        .filter(change -> change.modRevision() > compacted)
+                        .toList());
     }
 
     /**
      * Replaces the state with one written by {@link #save}. Recomputes the content digest to expose a corrupt snapshot.
      */
-    public synchronized void load(DataInputStream in) throws IOException {
+    synchronized void load(DataInputStream in) throws IOException {
         entries.clear();
         digests.clear();
         changes.clear();
-        historyChars = 0;
         contentDigest = 0;
         chainDigest = in.readLong();
+        digests.put(in.readLong(), chainDigest);
         compactedIndex = in.readLong();
-        digests.put(compactedIndex, chainDigest);
-        int count = in.readInt();
-        for (int i = 0; i < count; i++) {
-            String key = Wire.string(in);
-            String value = Wire.string(in);
-            long version = in.readLong();
-            long created = in.readLong();
-            store(key, new Entry(key, in.readLong(), value, version, created, 0));
+        readEntries(in).forEach(entry -> store(entry.key(), entry));
+        changes.addAll(readEntries(in));
+        historyChars = changes.stream().mapToLong(KeyValueStore::length).sum();
+    }
+
+    private static void write(DataOutputStream out, List<Entry> list) throws IOException {
+        out.writeInt(list.size());
+        for (Entry entry : list) {
+            write(out, entry.key());
+            out.writeLong(entry.modRevision());
+            out.writeBoolean(entry.deleted());
+            if (!entry.deleted()) {
+                write(out, value(entry));
+                out.writeLong(entry.version());
+                out.writeLong(entry.createRevision());
+            }
         }
+    }
+
+    private static List<Entry> readEntries(DataInputStream in) throws IOException {
+        List<Entry> list = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            String key = readString(in);
+            long revision = in.readLong();
+            list.add(
+                    in.readBoolean()
+                            ? Entry.deletion(key, revision)
+                            : new Entry(key, revision, readString(in), in.readLong(), in.readLong(), 0));
+        }
+        return list;
+    }
+
+    /** Writes a length followed by UTF-8. {@code writeUTF} is limited to 64 KB, which appended lists exceed. */
+    private static void write(DataOutputStream out, String string) throws IOException {
+        Frames.write(out, string.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String readString(DataInputStream in) throws IOException {
+        return new String(Frames.read(in), StandardCharsets.UTF_8);
     }
 
     private void store(String key, @Nullable Entry after) {

@@ -1,0 +1,50 @@
+package io.schism.statemachine;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+
+/**
+ * The framing of {@link TcpServer} and {@link TcpTransport}. The server greets each connection with one byte. After
+ * that, each message is a four-byte length followed by its content, and each request gets one response.
+ */
+final class Frames {
+    static final int GREETING = 'S';
+
+    /** The first byte of an admin command. No {@link Route} starts with it. */
+    static final char ADMIN = '!';
+
+    private static final int MAX_LENGTH = 256 << 20;
+
+    private Frames() {}
+
+    static void write(OutputStream out, byte[] message) throws IOException {
+        out.write(ByteBuffer.allocate(Integer.BYTES + message.length)
+                .putInt(message.length)
+                .put(message)
+                .array());
+    }
+
+    static byte[] read(InputStream in) throws IOException {
+        int length = new DataInputStream(in).readInt();
+        if (length < 0 || length > MAX_LENGTH) {
+            throw new IOException("invalid message length " + length);
+        }
+        byte[] message = in.readNBytes(length);
+        if (message.length < length) {
+            throw new EOFException("the input ended inside a message");
+        }
+        return message;
+    }
+
+    static void close(AutoCloseable socket) {
+        try {
+            socket.close();
+        } catch (Exception ignored) {
+            // The socket is unusable either way.
+        }
+    }
+}
