@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *       including any part after healing. Its {@code recoveryMs} runs from healing to the next response. {@code before}
  *       and {@code after} describe the nearest fault-free intervals.
  *   <li>{@code errorsWithoutFault} is the fraction of operations that no node served, among those that overlap neither
- *       a fault nor the two seconds after it. It is null for fewer than 100 operations.
+ *       a fault nor the two seconds after it. It ignores "not the leader" responses, and is null for fewer than
+ *       100 operations.
  * </ul>
  */
 public final class Availability implements IncrementalChecker {

@@ -1,5 +1,6 @@
 package io.schism.checkers.availability;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
@@ -92,7 +93,9 @@ final class CompletionTimes {
         } else {
             pendingCount--;
             completed.add(operation.time());
-            errors.add(invocation.time(), operation.time(), operation.unserved());
+            if (operation.errorKind() != ErrorKind.NOT_LEADER) { // a follower that does not forward is healthy
+                errors.add(invocation.time(), operation.time(), operation.unserved());
+            }
         }
         if (operation.type() == Operation.Type.OK) {
             ok.add(operation.time());

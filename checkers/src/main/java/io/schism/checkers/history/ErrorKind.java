@@ -27,6 +27,8 @@ public enum ErrorKind {
     NOT_APPLIED("not-applied"),
     /** The node is not the leader and does not forward requests. */
     NOT_LEADER("not-leader"),
+    /** The node would forward the request, but knows no leader. */
+    NO_LEADER("no-leader"),
     /** Leadership changed while the request was in flight. */
     LEADER_CHANGED("leader-changed"),
     /** The node is overloaded. */

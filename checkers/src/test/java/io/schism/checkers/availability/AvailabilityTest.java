@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -101,6 +102,24 @@ class AvailabilityTest {
         // 99 calls are below the minimum sample size, so no error rate is reported
         operations.subList(0, 2).clear();
         assertThat(check(TWO_NODES).details()).containsEntry("errorsWithoutFault", null);
+    }
+
+    @Test
+    void followerThatDoesNotForwardIsNoError() {
+        reads(0, 0, 3_000, 10);
+        for (int i = 0; i < 100; i++) {
+            add(1, "write", Type.INVOKE, 3_010 + i);
+            operations.add(new Operation(
+                    0, (3_010L + i) * 1_000_000, 1, Type.FAIL, "write", null, null, "not-leader: ask n1"));
+        }
+        assertThat(check(TWO_NODES).details()).containsEntry("errorsWithoutFault", 0.0);
+
+        operations.replaceAll(each -> each.type() != Type.FAIL
+                ? each
+                : new Operation(
+                        0, each.time(), 1, Type.FAIL, "write", null, null, "electing", null, ErrorKind.NO_LEADER));
+        assertThat((Double) check(TWO_NODES).details().get("errorsWithoutFault"))
+                .isGreaterThan(0.2);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.schism.results.metrics;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.OperationKind;
 import java.util.EnumMap;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.HdrHistogram.Histogram;
  * @param ok the number of successful calls
  * @param preconditionFailed the number of calls that failed a precondition
  * @param unavailable the number of calls that failed because no node was available
+ * @param notLeader how many of the unavailable calls were only sent to a follower that does not forward them
  * @param info the number of indeterminate calls
  * @param p50 the median latency
  * @param p95 the 95th percentile latency
@@ -24,6 +26,7 @@ public record OperationMetrics(
         long ok,
         long preconditionFailed,
         long unavailable,
+        long notLeader,
         long info,
         long p50,
         long p95,
@@ -41,8 +44,12 @@ public record OperationMetrics(
     static final class Count {
         private final Histogram latencies = new Histogram(DIGITS);
         private final Map<RecordedCall.Ending, Long> endings = new EnumMap<>(RecordedCall.Ending.class);
+        private long notLeader;
 
         void add(RecordedCall call) {
+            if (call.errorKind() == ErrorKind.NOT_LEADER && call.ending() == RecordedCall.Ending.UNAVAILABLE) {
+                notLeader++;
+            }
             endings.merge(call.ending(), 1L, Long::sum);
             if (call.ending() == RecordedCall.Ending.OK
                     && call.latency() >= 0
@@ -61,6 +68,7 @@ public record OperationMetrics(
                     count(RecordedCall.Ending.OK),
                     count(RecordedCall.Ending.PRECONDITION_FAILED),
                     count(RecordedCall.Ending.UNAVAILABLE),
+                    notLeader,
                     count(RecordedCall.Ending.INDETERMINATE),
                     latencies.getValueAtPercentile(50),
                     latencies.getValueAtPercentile(95),

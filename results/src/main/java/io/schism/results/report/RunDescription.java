@@ -91,8 +91,11 @@ final class RunDescription {
         if (all.preconditionFailed() > 0) {
             causes.add(Formats.count(all.preconditionFailed()) + " precondition");
         }
-        if (all.unavailable() > 0) {
-            causes.add(Formats.count(all.unavailable()) + " unavailable");
+        if (all.notLeader() > 0) {
+            causes.add(Formats.count(all.notLeader()) + " not the leader");
+        }
+        if (all.unavailable() > all.notLeader()) {
+            causes.add(Formats.count(all.unavailable() - all.notLeader()) + " unavailable");
         }
         return List.of(
                 Formats.count(all.ok()) + " ok (" + Formats.rate(metrics.okPerSecond()) + ")",

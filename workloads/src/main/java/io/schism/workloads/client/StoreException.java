@@ -65,8 +65,13 @@ public final class StoreException extends RuntimeException {
         UNAVAILABLE(ErrorKind.UNAVAILABLE, false),
         /** The request was never sent: the connection was refused or not established in time. */
         NOT_SENT(ErrorKind.NOT_SENT, true),
-        /** The server rejected the request without proposing it, because it is not the leader and does not forward. */
+        /**
+         * The server rejected the request without proposing it, because it is not the leader and does not forward. This
+         * is how a healthy follower responds, so it does not count toward the error rate.
+         */
         NOT_LEADER(ErrorKind.NOT_LEADER, true),
+        /** The server rejected the request without proposing it, because it knows no leader to forward it to. */
+        NO_LEADER(ErrorKind.NO_LEADER, true),
         /** The server rejected the request without proposing it, because it is overloaded. */
         TOO_MANY_REQUESTS(ErrorKind.TOO_MANY_REQUESTS, true),
         /** The request was malformed. */

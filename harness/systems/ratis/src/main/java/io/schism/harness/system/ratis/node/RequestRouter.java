@@ -92,9 +92,11 @@ final class RequestRouter {
      */
     private CompletableFuture<Reply> runWithRetries(Call call, Context caller, long deadline) throws IOException {
         return run(call).thenCompose(reply -> {
-            boolean leaderless = reply instanceof Reply.Failure failed && failed.kind() == Kind.NOT_LEADER;
-            if (!leaderless || caller.isCancelled() || System.nanoTime() > deadline) {
+            if (!(reply instanceof Reply.Failure rejected) || rejected.kind() != Kind.NOT_LEADER) {
                 return CompletableFuture.completedFuture(reply);
+            }
+            if (caller.isCancelled() || System.nanoTime() > deadline) {
+                return failed(Kind.NO_LEADER, rejected.message());
             }
             CompletableFuture<Reply> retryResult = new CompletableFuture<>();
             var unused = timer.schedule(
