@@ -135,8 +135,12 @@ final class CoverageCounter {
         tally.add(Coverage.WRITE_IN_FLIGHT, writesAtChangeOfLeader(writes));
         tally.add(Coverage.ISOLATED_NODE_READ, readsAtIsolatedNode(reads, writes, tally));
         tally.add(Coverage.WRITE_BEFORE_POWER_FAILURE, writesBeforePowerFailure(writes));
-        tally.add(Coverage.LEASE_ACROSS_LEADERS, leasesOlderThanLeader(calls, tally));
-        tally.add(Coverage.WATCH_RESUMED, watchesResumed(calls, tally));
+        if (calls.stream().anyMatch(call -> call.f().equals("grant") || call.lease() != null)) {
+            tally.add(Coverage.LEASE_ACROSS_LEADERS, leasesOlderThanLeader(calls, tally));
+        }
+        if (calls.stream().anyMatch(CoveredCall::isWatch)) {
+            tally.add(Coverage.WATCH_RESUMED, watchesResumed(calls, tally));
+        }
         tally.add(Coverage.RESPONSE_AFTER_RESTART, responsesAfter(calls, CoverageCounter::kills));
         tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, Roles::pauses));
         tally.add(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority(writes));
@@ -155,7 +159,7 @@ final class CoverageCounter {
 
     /**
      * Returns how often each condition occurred, given the tally of all calls. The count is null if this run lacks the
-     * data to detect the condition.
+     * data to detect the condition. Conditions that need leases or watches are omitted if the workload used none.
      */
     Map<Coverage, @Nullable Long> counts(Tally tally) {
         boolean leaders = !events.roles().isEmpty();
@@ -167,8 +171,12 @@ final class CoverageCounter {
         fromTally.accept(Coverage.WRITE_IN_FLIGHT, leaders);
         fromTally.accept(Coverage.ISOLATED_NODE_READ, nodes);
         fromTally.accept(Coverage.WRITE_BEFORE_POWER_FAILURE, true);
-        fromTally.accept(Coverage.LEASE_ACROSS_LEADERS, leaders);
-        fromTally.accept(Coverage.WATCH_RESUMED, nodes);
+        if (tally.counts.containsKey(Coverage.LEASE_ACROSS_LEADERS)) {
+            fromTally.accept(Coverage.LEASE_ACROSS_LEADERS, leaders);
+        }
+        if (tally.counts.containsKey(Coverage.WATCH_RESUMED)) {
+            fromTally.accept(Coverage.WATCH_RESUMED, nodes);
+        }
         fromTally.accept(Coverage.RESPONSE_AFTER_RESTART, nodes);
         fromTally.accept(Coverage.RESPONSE_AFTER_PAUSE, nodes);
         fromTally.accept(Coverage.WRITE_WITHOUT_QUORUM, true);
@@ -315,7 +323,8 @@ final class CoverageCounter {
     private long writesAtChangeOfLeader(List<CoveredCall> writes) {
         List<Change> changes = changes();
         return writes.stream()
-                .filter(write -> write.sent() && changes.stream().anyMatch(change -> write.openAt(change.from())))
+                .filter(write -> write.ending() != Ending.UNAVAILABLE) // no node accepted it
+                .filter(write -> changes.stream().anyMatch(change -> write.openAt(change.from())))
                 .count();
     }
 

@@ -104,6 +104,25 @@ class CoverageCheckerTest {
     }
 
     @Test
+    void rejectedWriteIsNotInFlight() {
+        createStaleLeader();
+        call(0, 9.9, 10.1, "write", Type.FAIL);
+        error("not-leader: ask n3");
+        call(0, 9.9, 10.1, "write", Type.FAIL);
+        error("not applied: no leader");
+
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isZero();
+    }
+
+    @Test
+    void omitsLeasesAndWatchesIfTheWorkloadHasNone() {
+        call(0, 1, 2, "write", Type.OK);
+
+        assertThat(check().details())
+                .doesNotContainKeys(Coverage.LEASE_ACROSS_LEADERS.id(), Coverage.WATCH_RESUMED.id());
+    }
+
+    @Test
     void countsReadsAtANodeThatCannotKnowTheNewestWrite() {
         faults.add(fault("partition", 5, 9, List.of(), TO_N3));
         call(2, 5.1, 5.2, "read", Type.OK); // nothing was written yet
