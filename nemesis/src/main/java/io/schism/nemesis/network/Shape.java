@@ -101,6 +101,18 @@ enum Shape {
             return Cut.between(nodes.subList(1, 2), nodes.subList(0, 1));
         }
     },
+    ONE_LINK_DROP_INBOUND("drops the traffic from one follower to the leader", Intensity.HIGH, Order.LEADER_FIRST, 2) {
+        @Override
+        Cut cut(List<Node> nodes) {
+            return Cut.oneWay(nodes.subList(1, 2), nodes.subList(0, 1), nodes.subList(1, 2));
+        }
+    },
+    ONE_LINK_DROP_OUTBOUND("drops the traffic from the leader to one follower", Intensity.HIGH, Order.LEADER_FIRST, 2) {
+        @Override
+        Cut cut(List<Node> nodes) {
+            return Cut.oneWay(nodes.subList(0, 1), nodes.subList(1, 2), nodes.subList(1, 2));
+        }
+    },
     ONE_WAY_OUT("drops outbound traffic from a random half to the rest", Intensity.MEDIUM, Order.RANDOM, 2) {
         @Override
         Cut cut(List<Node> nodes) {

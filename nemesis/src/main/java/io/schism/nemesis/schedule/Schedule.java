@@ -93,7 +93,7 @@ public final class Schedule {
 
     /**
      * Picks the variants of a fault family so that every second pick forces an election, if the family has such
-     * variants. Most bugs surface during leader changes, which uniform picks would rarely cause: only 4 of the 15
+     * variants. Most bugs surface during leader changes, which uniform picks would rarely cause: only 4 of the 18
      * partition variants force an election.
      */
     private static final class Variants {

@@ -15,6 +15,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ShapeTest {
+    @ParameterizedTest
+    @CsvSource({"ONE_LINK_DROP_OUTBOUND, n1, n2", "ONE_LINK_DROP_INBOUND, n2, n1"})
+    void cutsOneLinkInOneDirection(Shape shape, String from, String to) {
+        assertThat(shape.cut(nodes(5)).links()).containsExactly(new Link(from, to));
+    }
+
     /** Checks that the links between the two sides are cut in both directions. */
     @ParameterizedTest
     @CsvSource({
