@@ -48,7 +48,12 @@ record ImpairedLinks(
         return new Verification(
                 affected > 0 && !refuted,
                 Plurals.countOf(affected, impairment.unit()) + " " + verb + " on " + Plurals.count(links.size(), "link")
-                        + probe.map(results -> "; " + results.describe()).orElse(""),
+                        + probe.map(results -> "; " + results.describe()).orElse("")
+                        + impairment
+                                .noTrafficHint()
+                                .filter(hint -> affected == 0)
+                                .map(hint -> "; " + hint)
+                                .orElse(""),
                 measurements);
     }
 

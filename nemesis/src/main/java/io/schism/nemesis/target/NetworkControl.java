@@ -46,6 +46,11 @@ public interface NetworkControl {
             return Optional.empty();
         }
 
+        /** Returns what to check if this impairment affected no traffic. Empty by default. */
+        default Optional<String> noTrafficHint() {
+            return Optional.empty();
+        }
+
         /** Removes this impairment, leaving others active. Idempotent. */
         @Override
         void close();

@@ -56,6 +56,24 @@ class ImpairedLinksTest {
     }
 
     @Test
+    void addsTheHintOnlyWhenNoTrafficWasAffected() {
+        record Tcp(long affected, String unit, Optional<String> noTrafficHint)
+                implements NetworkControl.ActiveLinkImpairment {
+            @Override
+            public void close() {}
+        }
+        for (long bytes : new long[] {0, 9}) {
+            Tcp tcp = new Tcp(bytes, "bytes", Optional.of("only TCP"));
+
+            String message = new ImpairedLinks(tcp, "blocked", List.of(LINK), network(Map.of()), Probing.NONE)
+                    .verify()
+                    .message();
+
+            assertThat(message).isEqualTo(bytes + " bytes blocked on 1 link" + (bytes == 0 ? "; only TCP" : ""));
+        }
+    }
+
+    @Test
     void recordsProbeBaseline() {
         assertThat(ImpairedLinks.before(network(Map.of("n1–n2", ROUND_TRIP)), List.of(LINK)))
                 .isEqualTo(Map.of("probes", Map.of("n1–n2", 4.0)));

@@ -350,6 +350,12 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         }
 
         @Override
+        public Optional<String> noTrafficHint() {
+            return Optional.of(
+                    "only TCP to a node's advertised address can be impaired here, so use --env docker for UDP");
+        }
+
+        @Override
         public void close() {
             loop.callUnlessClosed(() -> effects.forEach(LinkState::remove));
         }
