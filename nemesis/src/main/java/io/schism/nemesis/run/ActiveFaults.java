@@ -3,16 +3,21 @@ package io.schism.nemesis.run;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /** Tracks the combined impact of the faults that are active or being injected. Thread-safe. */
 final class ActiveFaults {
     private final Map<Integer, Impact> impacts = new LinkedHashMap<>();
+    /** The planned end of each fault, relative to the start of the run. */
+    private final Map<Integer, Duration> ends = new HashMap<>();
 
     /** Whether a fault may be injected alongside the active faults. */
     enum Admission {
@@ -32,8 +37,14 @@ final class ActiveFaults {
         }
     }
 
-    /** Registers the fault if it is compatible with the active faults, and returns the decision. */
-    synchronized Admission tryAdd(int id, Impact impact, List<Node> nodes, boolean keepQuorum) {
+    /**
+     * Registers the fault if it is compatible with the active faults, and returns the decision.
+     *
+     * @param end the planned end of the fault, relative to the start of the run
+     * @param mayStartMasked whether to admit a masked partition that outlasts the faults that mask it
+     */
+    synchronized Admission tryAdd(
+            int id, Impact impact, List<Node> nodes, boolean keepQuorum, Duration end, boolean mayStartMasked) {
         Set<Node> down = new HashSet<>();
         Set<Link> cut = new HashSet<>();
         Set<Node> dataAtRisk = new HashSet<>();
@@ -42,7 +53,7 @@ final class ActiveFaults {
             cut.addAll(other.cut());
             dataAtRisk.addAll(other.dataAtRisk());
         });
-        if (masked(impact, down, cut)) {
+        if (masked(impact, down, cut) && !(mayStartMasked && cutsLinksUnmaskedAt(end, impact))) {
             return Admission.MASKED;
         }
         if (!impact.dataAtRisk().isEmpty() && !majorityIntact(dataAtRisk, impact.dataAtRisk(), nodes.size())) {
@@ -54,6 +65,7 @@ final class ActiveFaults {
             return Admission.NO_QUORUM;
         }
         impacts.put(id, impact);
+        ends.put(id, end);
         return Admission.ADMITTED;
     }
 
@@ -62,15 +74,25 @@ final class ActiveFaults {
      */
     synchronized boolean isMasked(int id) {
         Impact impact = impacts.get(id);
+        return impact != null && maskedBy(other -> other != id, impact);
+    }
+
+    private boolean cutsLinksUnmaskedAt(Duration time, Impact impact) {
+        return !impact.cut().isEmpty()
+                && impact.down().isEmpty()
+                && !maskedBy(other -> ends.getOrDefault(other, time).compareTo(time) >= 0, impact);
+    }
+
+    private boolean maskedBy(IntPredicate faults, Impact impact) {
         Set<Node> down = new HashSet<>();
         Set<Link> cut = new HashSet<>();
         impacts.forEach((other, otherImpact) -> {
-            if (other != id) {
+            if (faults.test(other)) {
                 down.addAll(otherImpact.down());
                 cut.addAll(otherImpact.cut());
             }
         });
-        return impact != null && masked(impact, down, cut);
+        return masked(impact, down, cut);
     }
 
     /** Returns whether all of the fault's targets are down, or all links that it cuts already carry no traffic. */
@@ -83,6 +105,7 @@ final class ActiveFaults {
 
     synchronized void remove(int id) {
         impacts.remove(id);
+        ends.remove(id);
     }
 
     private static boolean majorityIntact(Set<Node> dataAtRisk, Set<Node> more, int nodes) {

@@ -108,7 +108,12 @@ final class FaultRun implements Runnable {
                     () -> variant.create(planned, controls, random),
                     tooLate -> {});
             admission = activeFaults.tryAdd(
-                    planned.id(), fault.impact(), controls.nodes(), planned.get(PlannedFault.KEEP_QUORUM));
+                    planned.id(),
+                    fault.impact(),
+                    controls.nodes(),
+                    planned.get(PlannedFault.KEEP_QUORUM),
+                    planned.end(),
+                    draw == MAX_TARGET_ATTEMPTS - 1);
             if (admission == Admission.ADMITTED) {
                 name = fault.name();
                 targets = fault.impact().targets();

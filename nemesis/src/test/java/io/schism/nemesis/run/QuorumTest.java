@@ -6,6 +6,7 @@ import io.schism.nemesis.Impact;
 import io.schism.nemesis.run.ActiveFaults.Admission;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class QuorumTest {
+    private static final Duration END = Duration.ofSeconds(5);
     private static final List<Node> FIVE =
             IntStream.rangeClosed(1, 5).mapToObj(i -> new Node("n" + i)).toList();
 
@@ -44,30 +46,50 @@ class QuorumTest {
     @Test
     void rejectsCombinedFaultsThatBreakQuorumWhenKeepQuorumIsSet() {
         ActiveFaults activeFaults = new ActiveFaults();
-        assertThat(activeFaults.tryAdd(1, Impact.down(FIVE.subList(0, 2)), FIVE, true))
+        assertThat(activeFaults.tryAdd(1, Impact.down(FIVE.subList(0, 2)), FIVE, true, END, false))
                 .isEqualTo(Admission.ADMITTED);
 
-        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(2, 3)), FIVE, true))
+        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(2, 3)), FIVE, true, END, false))
                 .isEqualTo(Admission.NO_QUORUM);
-        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(1, 2)), FIVE, true))
+        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(1, 2)), FIVE, true, END, false))
                 .isEqualTo(Admission.MASKED);
-        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(2, 3)), FIVE, false))
+        assertThat(activeFaults.tryAdd(2, Impact.down(FIVE.subList(2, 3)), FIVE, false, END, false))
                 .isEqualTo(Admission.ADMITTED);
         activeFaults.remove(1);
-        assertThat(activeFaults.tryAdd(3, Impact.down(FIVE.subList(0, 1)), FIVE, true))
+        assertThat(activeFaults.tryAdd(3, Impact.down(FIVE.subList(0, 1)), FIVE, true, END, false))
                 .isEqualTo(Admission.ADMITTED);
+    }
+
+    @Test
+    void admitsPartitionOfPausedNodeOnlyIfItOutlastsThePause() {
+        ActiveFaults activeFaults = new ActiveFaults();
+        List<Node> leader = FIVE.subList(0, 1);
+        Impact partition = Impact.cut(leader, Set.of(new Link(FIVE.get(0), FIVE.get(1))));
+        activeFaults.tryAdd(1, Impact.down(leader), FIVE, false, END, true);
+
+        assertThat(activeFaults.tryAdd(2, partition, FIVE, false, END, true)).isEqualTo(Admission.MASKED);
+        assertThat(activeFaults.tryAdd(2, Impact.down(leader), FIVE, false, END.plusSeconds(1), true))
+                .isEqualTo(Admission.MASKED);
+        assertThat(activeFaults.tryAdd(2, partition, FIVE, false, END.plusSeconds(1), true))
+                .isEqualTo(Admission.ADMITTED);
+        assertThat(activeFaults.isMasked(2)).isTrue();
     }
 
     @Test
     void limitsDataAtRiskToAMinorityOfDistinctNodes() {
         ActiveFaults activeFaults = new ActiveFaults();
-        assertThat(activeFaults.tryAdd(1, dataAtRisk(0), FIVE, false)).isEqualTo(Admission.ADMITTED);
+        assertThat(activeFaults.tryAdd(1, dataAtRisk(0), FIVE, false, END, false))
+                .isEqualTo(Admission.ADMITTED);
 
-        assertThat(activeFaults.tryAdd(2, dataAtRisk(0), FIVE, false)).isEqualTo(Admission.DATA_AT_RISK);
-        assertThat(activeFaults.tryAdd(2, dataAtRisk(1), FIVE, false)).isEqualTo(Admission.ADMITTED);
-        assertThat(activeFaults.tryAdd(3, dataAtRisk(2), FIVE, false)).isEqualTo(Admission.DATA_AT_RISK);
+        assertThat(activeFaults.tryAdd(2, dataAtRisk(0), FIVE, false, END, false))
+                .isEqualTo(Admission.DATA_AT_RISK);
+        assertThat(activeFaults.tryAdd(2, dataAtRisk(1), FIVE, false, END, false))
+                .isEqualTo(Admission.ADMITTED);
+        assertThat(activeFaults.tryAdd(3, dataAtRisk(2), FIVE, false, END, false))
+                .isEqualTo(Admission.DATA_AT_RISK);
         activeFaults.remove(1);
-        assertThat(activeFaults.tryAdd(3, dataAtRisk(2), FIVE, false)).isEqualTo(Admission.ADMITTED);
+        assertThat(activeFaults.tryAdd(3, dataAtRisk(2), FIVE, false, END, false))
+                .isEqualTo(Admission.ADMITTED);
     }
 
     private static Impact dataAtRisk(int node) {

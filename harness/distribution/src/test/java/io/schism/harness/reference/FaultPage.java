@@ -38,15 +38,15 @@ final class FaultPage {
             | `--fault-interval TIME` | mean time between two faults |
             | `--targets LIST` | inject faults only into these targets |
             | `--keep-quorum` | never affect a majority of the nodes at the same time |
-            | `--plan FILE` | inject exactly the faults of a plan; cannot be combined with the options above |
+            | `--plan FILE` | inject the faults of a plan; cannot be combined with the options above |
             """;
 
     private static final String PLANS = """
 
             ## Plans
 
-            `--plan` injects exactly the faults of a plan: the `faults.jsonl` of an earlier run, `builtin:NAME` for the plan of a [known bug](bugs.md),
-            or a file that you write. Each `planned` line describes one fault, and other lines are ignored:
+            `--plan` injects the faults of a plan: the `faults.jsonl` of an earlier run, `builtin:NAME` for the plan of a [known bug](bugs.md),
+            or a file that you write. Each `planned` line describes one fault, and other lines are ignored. A fault that other faults would mask, such as a pause of a killed node, is skipped and reported:
 
             ```
             {"event":"planned","id":1,"at":"4s","hold":"6s","fault":"packet","variant":"delay","seed":1,"parameters":{"target":"leader","delay":"800ms","links":"peers-in"}}
