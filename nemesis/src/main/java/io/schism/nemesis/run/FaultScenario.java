@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * A targeted fault scenario: a sequence of faults that provokes a condition under which replicated systems tend to
  * fail. No scenario is specific to one bug or system. The timings assume an election timeout of 1 s;
- * {@link ScenarioScheduler} keeps the faults active for longer if a scenario fails to provoke its condition.
+ * {@link ScenarioScheduler} stretches them for a longer timeout, and if a scenario fails to provoke its condition.
  */
 public enum FaultScenario {
     /**

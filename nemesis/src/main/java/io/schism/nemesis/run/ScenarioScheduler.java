@@ -4,8 +4,10 @@ import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.AvailableFaults;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.TimeScale;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,6 +68,7 @@ public final class ScenarioScheduler {
     private final Deque<FaultScenario> round = new ArrayDeque<>();
     private final Duration quiet;
     private final Duration timeLimit;
+    private final TimeScale scale;
     private final Random random;
     private int rounds;
     private int faults;
@@ -90,6 +93,12 @@ public final class ScenarioScheduler {
 
     /** Determines which scenarios the controls support. The nodes need not be running yet. */
     public ScenarioScheduler(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed) {
+        this(catalog, controls, timeLimit, seed, TimeScale.NONE);
+    }
+
+    /** Creates a scheduler whose scenarios are stretched, including the delays that they inject. */
+    public ScenarioScheduler(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed, TimeScale scale) {
+        this.scale = scale;
         // The first values of Random barely differ for adjacent seeds, so scramble the seed.
         random = new Random(new SplittableRandom(seed).nextLong());
         quiet = Collections.min(List.of(QUIET, timeLimit.dividedBy(10)));
@@ -132,8 +141,9 @@ public final class ScenarioScheduler {
      * scenario. Leaves time for the final scenario, which stops all nodes.
      */
     Duration recoveryDeadline(Duration now) {
-        return Collections.min(
-                List.of(now.plus(last != null && last.kills() ? RESTART_TIMEOUT : CATCH_UP_TIMEOUT), deadline(false)));
+        return Collections.min(List.of(
+                now.plus(scale.apply(last != null && last.kills() ? RESTART_TIMEOUT : CATCH_UP_TIMEOUT)),
+                deadline(false)));
     }
 
     /**
@@ -148,7 +158,7 @@ public final class ScenarioScheduler {
     }
 
     private boolean fitsWholeRound() {
-        return timeLimit.compareTo(ROUND) >= 0;
+        return timeLimit.compareTo(scale.apply(ROUND)) >= 0;
     }
 
     /**
@@ -207,13 +217,25 @@ public final class ScenarioScheduler {
         for (FaultScenario.Step step : supported.getOrDefault(scenario, List.of())) {
             planned.add(new PlannedFault(
                     faults + planned.size() + 1,
-                    Duration.ofMillis(now.toMillis() + step.afterMillis()),
-                    Duration.ofMillis(step.holdMillis()).multipliedBy(1L + misses.getOrDefault(scenario, 0)),
+                    Duration.ofMillis(now.toMillis()).plus(scale.apply(Duration.ofMillis(step.afterMillis()))),
+                    scale.apply(Duration.ofMillis(step.holdMillis()))
+                            .multipliedBy(1L + misses.getOrDefault(scenario, 0)),
                     step.fault(),
                     step.variant(),
                     seed,
-                    new TreeMap<>(step.parameters())));
+                    parameters(step)));
         }
         return new Plan(planned);
+    }
+
+    private Map<String, String> parameters(FaultScenario.Step step) {
+        Map<String, String> parameters = new TreeMap<>(step.parameters());
+        if (scale.factor() > 1) {
+            parameters.computeIfPresent(
+                    "delay",
+                    (name, delay) ->
+                            Durations.format(scale.apply(Durations.parse(delay).orElseThrow())));
+        }
+        return parameters;
     }
 }

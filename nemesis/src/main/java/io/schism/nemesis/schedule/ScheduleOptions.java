@@ -57,6 +57,19 @@ public record ScheduleOptions(
                 intensity.keepsQuorum());
     }
 
+    /** Returns a copy whose faults, and the intervals between them, are stretched. */
+    public ScheduleOptions scaled(TimeScale scale) {
+        return new ScheduleOptions(
+                timeLimit,
+                scale.apply(interval),
+                scale.apply(shortestHold),
+                scale.apply(longestHold),
+                quietBefore,
+                quietAfter,
+                overlaps,
+                keepQuorum);
+    }
+
     /** Returns a copy with a different mean interval. */
     public ScheduleOptions withInterval(Duration other) {
         return new ScheduleOptions(

@@ -8,6 +8,7 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.TimeScale;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,25 @@ class ScenarioSchedulerTest {
         assertThat(labels(second)).isEqualTo(labels(first));
         assertThat(second.get(0).hold()).isEqualTo(first.get(0).hold().multipliedBy(2));
         assertThat(labels(third)).isNotEqualTo(labels(first));
+    }
+
+    @Test
+    void stretchesScenariosToTheElectionTimeout() {
+        Duration run = RUN.multipliedBy(10);
+        List<PlannedFault> usual = round(new ScenarioScheduler(catalog, cluster.allControls(), run, 1), 8);
+
+        List<PlannedFault> slow = round(
+                new ScenarioScheduler(
+                        catalog, cluster.allControls(), run, 1, TimeScale.of(Duration.ofSeconds(10), run)),
+                8);
+
+        catalog.check(new Plan(slow), cluster.allControls());
+        assertThat(slow)
+                .extracting(PlannedFault::hold)
+                .isEqualTo(usual.stream()
+                        .map(fault -> fault.hold().multipliedBy(10))
+                        .toList());
+        assertThat(slow).extracting(fault -> fault.parameters().get("delay")).contains("30s");
     }
 
     @Test
