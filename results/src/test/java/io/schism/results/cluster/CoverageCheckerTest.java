@@ -344,6 +344,8 @@ class CoverageCheckerTest {
 
     @Test
     void storesIdsAndReadsLegacyKeys() {
+        call(0, 1, 2, "grant", Type.FAIL);
+        call(0, 1, 2, "watch", Type.FAIL);
         assertThat(check().details()).containsKey("stale-leader-read").hasSize(Coverage.values().length);
 
         CheckResult legacy = CheckResult.of("coverage", Verdict.VALID, "", Map.of("changes of leader", 4L));
