@@ -1,11 +1,11 @@
 package io.schism.harness.system.ratis;
 
-import io.schism.checkers.replay.StoreRequest;
 import io.schism.harness.system.Warmup;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.harness.system.ratis.node.NodeOptions;
 import io.schism.harness.system.ratis.node.RatisNode;
 import io.schism.nemesis.DaemonThread;
+import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -58,7 +58,7 @@ public final class RatisWarmup implements Warmup {
         try (PinnedChannel channel =
                 PinnedChannel.open(address, Duration.ofSeconds(5), PinnedChannel::transportError)) {
             NodeRpc.inspect(channel, 0);
-            NodeRpc.execute(channel, new StoreRequest.Put("key", "value"));
+            RatisSession.create(channel, false).require(KeyValue.class).put("key", "value");
             NodeRpc.read(channel);
             return true;
         } catch (StoreException notReady) {
