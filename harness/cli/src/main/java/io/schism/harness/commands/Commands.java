@@ -16,6 +16,7 @@ final class Commands {
             TestCommand.class,
             CheckCommand.class,
             DoctorCommand.class,
+            ContractCommand.class,
             FetchCommand.class,
             ServeCommand.class,
             CompletionCommand.class,

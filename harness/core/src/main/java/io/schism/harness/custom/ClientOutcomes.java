@@ -28,9 +28,11 @@ final class ClientOutcomes {
         try {
             return toOutcome.apply(normalize(client.invoke(operation, arguments)));
         } catch (NotAppliedException e) {
-            return e.processed()
-                    ? Outcome.fail("the node refused: " + e.getMessage())
-                    : Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: " + e.getMessage());
+            return switch (e.kind()) {
+                case PRECONDITION_FAILED -> Outcome.fail("the node refused: " + e.getMessage());
+                case NOT_LEADER -> Outcome.refused(e.kind(), "not-leader: " + e.getMessage());
+                default -> Outcome.refused(e.kind(), "not applied: " + e.getMessage());
+            };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Outcome.info(ErrorKind.ABANDONED, "interrupted");

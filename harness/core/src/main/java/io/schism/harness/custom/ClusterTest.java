@@ -1,6 +1,8 @@
 package io.schism.harness.custom;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.contract.ContractReport;
+import io.schism.harness.run.ContractRun;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.run.RunOutcome;
@@ -12,6 +14,7 @@ import io.schism.results.report.ConsoleSummary;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -192,6 +195,28 @@ public final class ClusterTest {
             throw new AssertionError(explanation(outcome));
         }
         return outcome;
+    }
+
+    /**
+     * Checks the adapter instead of the system: starts a cluster and asserts that it meets the
+     * {@link io.schism.harness.contract.Contract}. Only the settings and the workload apply.
+     *
+     * @throws AssertionError if a check fails; the message says what is wrong and how to fix it
+     */
+    public ContractReport verifyContract() {
+        List<String> progress = new ArrayList<>();
+        ContractReport report = ContractRun.execute(
+                options.system(system)
+                        .settings(settings)
+                        .workload(specification.workload("contract-"))
+                        .build(),
+                progress::add,
+                result -> {});
+        if (!report.passed()) {
+            throw new AssertionError(system.name() + " does not meet the contract\n" + report + "\n"
+                    + progress.get(progress.size() - 1));
+        }
+        return report;
     }
 
     /**

@@ -3,14 +3,10 @@ package io.schism.harness.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.harness.Await;
 import io.schism.harness.SharedCluster;
+import io.schism.harness.contract.Contract;
+import io.schism.harness.contract.ContractReport;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
 import io.schism.nemesis.FaultException;
@@ -21,11 +17,6 @@ import io.schism.nemesis.target.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
-import io.schism.workloads.client.Locks;
-import io.schism.workloads.client.Locks.Holder;
-import io.schism.workloads.client.Ranges;
-import io.schism.workloads.client.Ranges.Entry;
-import io.schism.workloads.client.Ranges.View;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.Digest;
 import io.schism.workloads.client.Replica.NodeStatus;
@@ -33,7 +24,6 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
-import io.schism.workloads.client.Transactions;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -48,7 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Contract tests that every system must pass. They share a real three-node cluster, and each test uses its own keys.
+ * Runs the {@link Contract} of every adapter, and the stricter tests that the built-in systems must pass. They share a
+ * real three-node cluster, and each test uses its own keys.
  */
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -166,27 +157,6 @@ public abstract class SystemContract {
     }
 
     @Test
-    void keepsAcknowledgedWritesWhenAllNodesAreKilled() {
-        try (Session session = stores.open(0)) {
-            KeyValue store = session.capability(KeyValue.class).orElseThrow();
-            for (int i = 0; i < 20; i++) {
-                store.put("all" + i, "v" + i);
-            }
-        }
-
-        environment.nodes().forEach(environment.processes()::kill);
-        environment.nodes().forEach(environment.processes()::start);
-
-        cluster.awaitReady();
-        try (Session session = stores.open(1)) {
-            KeyValue store = session.capability(KeyValue.class).orElseThrow();
-            for (int i = 0; i < 20; i++) {
-                assertThat(store.get("all" + i)).map(Versioned::value).contains("v" + i);
-            }
-        }
-    }
-
-    @Test
     void timesOutOnPausedNodeAndRecoversAfterResume() {
         Node paused = leader;
         try (Session session = stores.open(indexOf(paused));
@@ -246,83 +216,11 @@ public abstract class SystemContract {
     }
 
     @Test
-    void sessionsOfferDeclaredCapabilities() {
-        try (Session session = stores.open(0)) {
-            assertThat(system.capabilities())
-                    .isNotEmpty()
-                    .allSatisfy(
-                            ability -> assertThat(session.capability(ability)).isPresent());
-        }
-    }
+    void passesEveryCheckOfTheContract() {
+        ContractReport report =
+                new Contract(environment, system, "register", PROBE_TIMEOUT, START_TIMEOUT).check(result -> {});
 
-    @Test
-    void transactionsAreConditionalAndAtomic() {
-        try (Session session = stores.open(indexOf(follower()))) {
-            Transactions transactions = session.capability(Transactions.class).orElseThrow();
-            Txn creation = Txn.of(new Put("a", "1"), new Put("b", "2"), new Get("a"));
-            TxnResult created =
-                    transactions.run(creation.onlyIf(Comparison.absent("a")).onlyIf(Comparison.absent("b")));
-            Optional<Versioned> a = Versioned.read(created.responses().get(2));
-            assertThat(created.succeeded()).isTrue();
-            assertThat(a).contains(new Versioned("1", 1, created.revision()));
-            assertThat(transactions.get(List.of("a", "b")))
-                    .containsExactly(a, Optional.of(new Versioned("2", 1, created.revision())));
-
-            TxnResult moved = transactions.run(Txn.of(new Put("a", "0"), new Put("b", "3"))
-                    .onlyIf(Transactions.unchanged("a", a))
-                    .onlyIf(Comparison.valueIs("b", "2"))
-                    .onlyIf(Comparison.present("b")));
-            TxnResult late = transactions.run(new Txn(
-                    List.of(Transactions.unchanged("a", a)),
-                    List.of(new Put("a", "wrong")),
-                    List.of(new Get("a"), new Delete("b"), new Get("b"))));
-
-            assertThat(moved.succeeded()).isTrue();
-            assertThat(late.succeeded()).isFalse();
-            assertThat(Versioned.read(late.responses().get(0))).contains(new Versioned("0", 2, moved.revision()));
-            assertThat(Versioned.read(late.responses().get(2))).isEmpty();
-            assertThat(late.revision()).isGreaterThan(moved.revision());
-        }
-    }
-
-    @Test
-    void readsPrefixAtOneRevision() {
-        try (Session session = stores.open(0)) {
-            KeyValue store = session.capability(KeyValue.class).orElseThrow();
-            Ranges ranges = session.capability(Ranges.class).orElseThrow();
-            store.put("q/2", "b");
-            store.put("q/1", "a");
-            store.put("q/2", "c");
-            long last = store.put("r/1", "other");
-
-            View view = ranges.prefix("q/");
-
-            assertThat(view.entries()).extracting(Entry::key).containsExactly("q/1", "q/2");
-            assertThat(view.entries())
-                    .extracting(entry -> entry.value().value())
-                    .containsExactly("a", "c");
-            assertThat(view.entries().get(1).created())
-                    .isLessThan(view.entries().get(0).created());
-            assertThat(view.revision()).isEqualTo(last);
-        }
-    }
-
-    @Test
-    void locksAreExclusiveAndFencingTokensIncrease() {
-        try (Session session = stores.open(1)) {
-            Locks locks = session.capability(Locks.class).orElseThrow();
-            long first = locks.tryLock("lock", "x", 0).orElseThrow();
-            assertThat(locks.tryLock("lock", "y", 0)).isEmpty();
-            assertThat(retryUntilSuccess("the holder", START_TIMEOUT, () -> locks.holder("lock")))
-                    .contains(new Holder("x", first));
-
-            long second = locks.takeOver("lock", "y");
-
-            assertThat(second).isGreaterThan(first);
-            assertThat(locks.release("lock", first)).isFalse();
-            assertThat(locks.release("lock", second)).isTrue();
-            assertThat(locks.tryLock("lock", "x", 0)).isPresent();
-        }
+        assertThat(report.with(ContractReport.Status.OK)).as(report.toString()).isEqualTo(report.results());
     }
 
     @Test
