@@ -6,6 +6,7 @@ import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.system.Administration;
 import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.Database;
+import io.schism.harness.system.ElectionTimeout;
 import io.schism.harness.system.FaultControls;
 import io.schism.harness.system.Leadership;
 import io.schism.harness.system.Membership;
@@ -27,6 +28,7 @@ import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
+import io.schism.nemesis.schedule.TimeScale;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClusterView;
@@ -137,18 +139,32 @@ final class FaultPlanning {
     record Faults(Set<Control<?>> needs, String description, BiConsumer<Nemesis, RunLog> start) {}
 
     /**
-     * Selects the faults.
+     * Selects the faults. Generated faults are stretched to outlast the system's election timeout.
      *
      * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
      */
-    Faults faults(Controls controls, Consumer<String> progress) {
+    Faults faults(Controls controls, Database system, Consumer<String> progress) {
+        TimeScale scale = ElectionTimeout.of(system)
+                .map(timeout -> TimeScale.of(timeout, configuration.timeLimit()))
+                .orElse(TimeScale.NONE);
+        Faults faults = faults(controls, scale, progress);
+        Optional<String> warning = scale.warning()
+                .filter(text -> configuration.targeted() || !selection.items().isEmpty());
+        warning.ifPresent(progress);
+        return new Faults(
+                faults.needs(),
+                faults.description(),
+                faults.start().andThen((nemesis, log) -> warning.ifPresent(log::note)));
+    }
+
+    private Faults faults(Controls controls, TimeScale scale, Consumer<String> progress) {
         if (configuration.targeted()) {
             ScenarioScheduler scheduler =
-                    new ScenarioScheduler(catalog, controls, configuration.timeLimit(), configuration.seed());
+                    new ScenarioScheduler(catalog, controls, configuration.timeLimit(), configuration.seed(), scale);
             scheduler.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
             return new Faults(needs(), "with targeted faults", (nemesis, log) -> nemesis.start(scheduler, log));
         }
-        Plan plan = plan(controls, progress);
+        Plan plan = plan(controls, scale, progress);
         int faults = plan.faults().size();
         return new Faults(
                 catalog.needs(plan),
@@ -156,7 +172,7 @@ final class FaultPlanning {
                 (nemesis, log) -> nemesis.start(plan));
     }
 
-    private Plan plan(Controls controls, Consumer<String> progress) {
+    private Plan plan(Controls controls, TimeScale scale, Consumer<String> progress) {
         if (explicitPlan.isPresent()) {
             catalog.check(explicitPlan.get(), controls);
             return explicitPlan.get();
@@ -164,7 +180,8 @@ final class FaultPlanning {
         AvailableFaults repertoire =
                 catalog.availableFaults(selection, controls, configuration.profile(), configuration.keepQuorum());
         repertoire.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
-        ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit());
+        ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit())
+                .scaled(scale);
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
         // Leave room in the schedule for every requested fault family: if one is never injected, the verdict is
         // unknown.

@@ -115,7 +115,7 @@ public final class TestRun {
             Environment environment = Environments.create(configuration, system, directory.path(), disks, progressLog);
             try {
                 Controls controls = planning.controls(environment, system);
-                FaultPlanning.Faults faults = planning.faults(controls, progressLog);
+                FaultPlanning.Faults faults = planning.faults(controls, system, progressLog);
                 environment.prepare(faults.needs());
                 startCluster(environment, directory);
                 log = RunLog.open(
