@@ -206,6 +206,10 @@ public final class Main implements Runnable, Subcommand.Root {
         }
         String argument = unmatched.getUnmatched().get(0);
         boolean command = !e.getCommandLine().getSubcommands().isEmpty();
+        if (!command && argument.matches("--(plugin|with)(=.*)?")) {
+            return "--plugin goes before the command, as in schism --plugin PATH "
+                    + e.getCommandLine().getCommandName();
+        }
         String kind = argument.startsWith("-") ? "option" : command ? "command" : "argument";
         List<String> suggestions = unmatched.getSuggestions();
         return "there is no " + kind + " " + argument

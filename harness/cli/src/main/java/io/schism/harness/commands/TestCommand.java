@@ -7,6 +7,7 @@ import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.results.report.CommandLine;
+import io.schism.harness.system.DatabaseProvider;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -54,6 +55,11 @@ final class TestCommand extends Subcommand {
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         return new RunSeries(out(), err(), json, repeat)
                 .execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);
+    }
+
+    /** Returns the names of the systems that {@code --plugin} added. */
+    List<String> userSystemNames() {
+        return plugins().userSystems().stream().map(DatabaseProvider::name).toList();
     }
 
     private void rejectIgnoredOptions(RunConfiguration configuration) {

@@ -76,8 +76,16 @@ final class TestHelp {
             String name = (option.negatable() ? names.replace("--", "--[no-]") : names)
                     + (option.arity().max() > 0 ? "=" + option.paramLabel() : "");
             String[] paragraphs = option.description();
-            table.addRowValues(name, String.join(" ", all ? paragraphs : Arrays.copyOf(paragraphs, 1)));
+            table.addRowValues(
+                    name,
+                    String.join(" ", all ? paragraphs : Arrays.copyOf(paragraphs, 1))
+                            + (option.longestName().equals("--system") ? userSystems(help) : ""));
         }
         return String.format("%n%s:%n%s", heading, table);
+    }
+
+    private static String userSystems(Help help) {
+        List<String> names = ((TestCommand) help.commandSpec().userObject()).userSystemNames();
+        return names.isEmpty() ? "" : " From --plugin: " + String.join(", ", names) + ".";
     }
 }

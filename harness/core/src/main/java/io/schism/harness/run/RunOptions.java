@@ -58,7 +58,10 @@ public final class RunOptions {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = {"Cluster size (default: 5).", "With --env ssh, the default is one node per host."})
+            description = {
+                "Cluster size (default: 5; your own system sets its own).",
+                "With --env ssh, the default is one node per host."
+            })
     private @Nullable Integer nodes;
 
     @Option(

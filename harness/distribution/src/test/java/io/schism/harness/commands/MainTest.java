@@ -114,6 +114,12 @@ class MainTest {
     }
 
     @Test
+    void saysWherePluginOptionBelongs() {
+        assertThat(CommandRun.of("test", "--plugin", "x").err())
+                .contains("--plugin goes before the command, as in schism --plugin PATH test");
+    }
+
+    @Test
     void rejectsAnOptionOfAnotherCommand() {
         CommandRun run = CommandRun.of("doctor", "--system", "nothing");
 
