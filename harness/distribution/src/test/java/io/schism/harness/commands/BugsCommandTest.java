@@ -88,6 +88,6 @@ class BugsCommandTest {
         CommandRun run = CommandRun.of("bugs", "jraft-lease-reads");
 
         assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());
-        assertThat(run.err()).contains("docs/examples/sofajraft/README.md", "--plugin docs/examples/sofajraft/target");
+        assertThat(run.err()).contains("examples/sofajraft/README.md", "--plugin examples/sofajraft/target");
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class CustomSystemIT {
     private static final Path EXAMPLE =
-            Path.of("../../docs/examples/three-processes").toAbsolutePath().normalize();
+            Path.of("../../examples/three-processes").toAbsolutePath().normalize();
 
     private static final Path FAULT = EXAMPLE.resolveSibling("own-fault");
 

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the Maelstrom nodes in docs/examples and inline programs, with and without seeded bugs. */
+/** Runs the Maelstrom nodes in examples and inline programs, with and without seeded bugs. */
 @Timeout(120)
 class MaelstromRunIT {
     private static final Path EXAMPLES =
-            Path.of("../../docs/examples").toAbsolutePath().normalize();
+            Path.of("../../examples").toAbsolutePath().normalize();
 
     @TempDir
     Path runs;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * can show them and explain how to build an example before it is installed.
  */
 final class ExampleBugs {
-    private static final String EXAMPLE = "docs/examples/sofajraft";
+    private static final String EXAMPLE = "examples/sofajraft";
     private static final String JRAFT =
             "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
 

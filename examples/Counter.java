@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * A node for the g-counter and pn-counter workloads: increments on any node converge to one sum.
  *
  * <pre>
- * ./schism test --system maelstrom --binary java --arg docs/examples/Counter.java --workload pn-counter --nodes 3
+ * ./schism test --system maelstrom --binary java --arg examples/Counter.java --workload pn-counter --nodes 3
  * </pre>
  *
  * <p>Each node tracks its own total and gossips it to its peers. Totals are versioned and the highest version wins, so

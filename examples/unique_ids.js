@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // A node for the unique-ids workload: generates unique IDs without coordination.
 //
-//     ./schism test --system maelstrom --binary docs/examples/unique_ids.js --workload unique-ids
+//     ./schism test --system maelstrom --binary examples/unique_ids.js --workload unique-ids
 //
 // `--arg careless` enables a seeded bug: IDs are only a local counter, without the node ID.
 const careless = process.argv.includes("careless");

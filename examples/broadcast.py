@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A node for the broadcast workload: every message reaches every node, even after a partition.
 
-    ./schism test --system maelstrom --binary docs/examples/broadcast.py --workload broadcast
+    ./schism test --system maelstrom --binary examples/broadcast.py --workload broadcast
 
 `--arg forgetful` enables a seeded bug: messages are sent once and never retried. It only shows under faults.
 """

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Raft in one file: a linearizable key-value store for the lin-kv workload.
 
-    ./schism test --system maelstrom --binary docs/examples/raft.py --workload lin-kv --nodes 3
+    ./schism test --system maelstrom --binary examples/raft.py --workload lin-kv --nodes 3
 
 Follows "In Search of an Understandable Consensus Algorithm" by Ongaro and Ousterhout; section numbers refer to the
 extended version. Snapshots (section 7) and membership changes (section 6) are not implemented.
