@@ -2,6 +2,7 @@ package io.schism.harness.custom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.ErrorKind;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,6 @@ class DeprecatedAliasesTest {
 
         assertThat(node.reachedAt()).isEqualTo("127.0.0.1:201");
         assertThat(node.reachedPorts()).containsExactly(201);
-        assertThat(NotAppliedException.refused("conflict").processed()).isTrue();
+        assertThat(NotAppliedException.refused("conflict").kind()).isEqualTo(ErrorKind.PRECONDITION_FAILED);
     }
 }
