@@ -18,6 +18,12 @@
       <version>1.4.1</version>
     </dependency>
     <dependency>
+      <!-- Runs in the nodes. -->
+      <groupId>io.schism</groupId>
+      <artifactId>schism-state-machine</artifactId>
+      <version>0.1.0</version>
+    </dependency>
+    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-junit</artifactId>
       <version>0.1.0</version>

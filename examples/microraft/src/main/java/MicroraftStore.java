@@ -1,0 +1,50 @@
+import io.schism.harness.custom.ProcessNode;
+import io.schism.harness.custom.StateMachineCluster;
+import io.schism.harness.system.ElectionTimeout;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Tells Schism how to start a {@link MicroraftNode}. The base class supplies the client. */
+public class MicroraftStore extends StateMachineCluster implements ElectionTimeout {
+    @Override
+    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
+        return List.of(
+                "java",
+                "-Xmx192m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                // SQLite extracts a native library into java.io.tmpdir, and a killed node would leave it behind.
+                "-Djava.io.tmpdir=" + node.data(),
+                "-Dclients=" + node.clientAddress(),
+                "-Dpeers=" + node.peerAddress(),
+                "-Did=" + node.advertisedAddress(),
+                "-Dmembers=" + all.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(",")),
+                "-Ddata=" + node.data(),
+                "-Dread=" + setting("read"),
+                "-Dheartbeat-timeout-s=" + setting("heartbeat-timeout-s"),
+                "-cp",
+                classPath(),
+                "MicroraftNode");
+    }
+
+    /** {@code read} is a MicroRaft {@code QueryPolicy}. MicroRaft's own heartbeat timeout is 10 s. */
+    @Override
+    protected Map<String, String> settings() {
+        return Map.of("read", "LINEARIZABLE", "heartbeat-timeout-s", "2");
+    }
+
+    @Override
+    protected Map<String, String> roles() {
+        return Map.of(
+                "leader", "LEADER in term (?<term>\\d+)",
+                "follower", "FOLLOWER in term (?<term>\\d+)",
+                "candidate", "CANDIDATE in term (?<term>\\d+)");
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return Duration.ofSeconds(Long.parseLong(setting("heartbeat-timeout-s")));
+    }
+}
