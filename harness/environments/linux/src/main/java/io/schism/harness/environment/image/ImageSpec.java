@@ -43,6 +43,13 @@ public final class ImageSpec {
     private static final String JARS = "/opt/schism";
     private static final String MODULES = "java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.net";
 
+    /**
+     * The libraries that glibc 2.34 merged into libc. The JVM no longer links to them, but the native code that jars
+     * such as RocksDB extract at run time still does.
+     */
+    private static final List<String> JNI_LIBRARIES =
+            List.of("libpthread.so.0", "libdl.so.2", "librt.so.1", "libutil.so.1");
+
     private final String reference;
     private final String description;
     private final Supplier<RootFilesystem> filesystem;
@@ -110,7 +117,8 @@ public final class ImageSpec {
         List<Path> digestInputs = new ArrayList<>(entries(classPath).sorted().toList());
         digestInputs.add(javaHome().resolve("release"));
         // The same classes in another local directory get another path in the image, and so need another tag.
-        byte[] layout = (MODULES + " " + classPathInImage(classPath)).getBytes(StandardCharsets.UTF_8);
+        byte[] layout =
+                (MODULES + " " + JNI_LIBRARIES + " " + classPathInImage(classPath)).getBytes(StandardCharsets.UTF_8);
         return new ImageSpec(
                 REPOSITORY_PREFIX + name + ":" + digest(digestInputs, Map.of("layout", layout)),
                 name + " on " + System.getProperty("java.vm.name") + " " + System.getProperty("java.version"),
@@ -119,7 +127,8 @@ public final class ImageSpec {
 
     /** Returns a file system with a class path and a Java runtime. */
     public static RootFilesystem withClassPath(String classPath) {
-        RootFilesystem files = withRuntime(new RootFilesystem().directory("/data"), MODULES);
+        RootFilesystem files =
+                withRuntime(new RootFilesystem().directory("/data"), MODULES).besideLibc(JNI_LIBRARIES);
         entries(classPath).sorted().forEach(entry -> {
             if (Files.isDirectory(entry)) {
                 files.tree(entry, JARS + "/" + classesDirectory(entry));
