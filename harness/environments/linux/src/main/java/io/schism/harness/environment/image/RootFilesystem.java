@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -175,5 +176,19 @@ public final class RootFilesystem {
         private byte[] text() {
             return content == null ? new byte[0] : content;
         }
+    }
+
+    /** Adds those of the named libraries that are in the directory of the C library, which must already be added. */
+    RootFilesystem besideLibc(List<String> names) {
+        for (String imagePath : List.copyOf(entries.keySet())) {
+            if (imagePath.endsWith("/libc.so.6")) {
+                names.stream()
+                        .map(Path.of(imagePath)::resolveSibling)
+                        .filter(Files::exists)
+                        .forEach(library ->
+                                entries.putIfAbsent(library.toString(), new Entry(library, null, EXECUTABLE_MODE)));
+            }
+        }
+        return this;
     }
 }
