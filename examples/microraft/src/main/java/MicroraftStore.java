@@ -20,7 +20,10 @@ public class MicroraftStore extends StateMachineCluster implements ElectionTimeo
                 "-Dclients=" + node.clientAddress(),
                 "-Dpeers=" + node.peerAddress(),
                 "-Did=" + node.advertisedAddress(),
-                "-Dmembers=" + all.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(",")),
+                "-Dmembers="
+                        + initialNodes().stream()
+                                .map(ProcessNode::advertisedAddress)
+                                .collect(Collectors.joining(",")),
                 "-Ddata=" + node.data(),
                 "-Dread=" + setting("read"),
                 "-Dheartbeat-timeout-s=" + setting("heartbeat-timeout-s"),

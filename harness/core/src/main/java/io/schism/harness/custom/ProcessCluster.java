@@ -183,6 +183,11 @@ public abstract class ProcessCluster
         return address.getHostString() + ":" + address.getPort();
     }
 
+    /** Returns the nodes that bootstrapped the cluster, whatever has changed since. Available only during a run. */
+    protected final List<ProcessNode> initialNodes() {
+        return run().environment().nodeConfigs().stream().map(run()::node).toList();
+    }
+
     // The remaining methods implement the API with those above.
 
     @Override

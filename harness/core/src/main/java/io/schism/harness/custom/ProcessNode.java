@@ -14,8 +14,9 @@ import java.util.stream.IntStream;
  * @param peerPorts the ports to listen on for peers
  * @param advertisedPorts for each peer port, the port that peers connect to; network faults are injected there
  * @param data the absolute path of the data directory where the node runs; it starts empty and survives a kill
- * @param joins whether the node joins a running cluster instead of bootstrapping one; it must then start with an empty
- *     membership and wait for {@link Reconfigurable#changeMembers} to add it
+ * @param joins whether the node joins a running cluster instead of bootstrapping one; it must then wait for
+ *     {@link Reconfigurable#changeMembers} to add it. Start it as the library requires: without members, or with
+ *     {@link ProcessCluster#initialNodes}
  * @param host the address to listen on, which is not the loopback address in a container or on an SSH host
  * @param advertisedHost the address that peers connect to
  */

@@ -11,8 +11,9 @@ public interface Reconfigurable {
     List<String> members(String node) throws Exception;
 
     /**
-     * Replaces the membership in one step and waits for the change to complete. New members are already running with an
-     * empty membership; see {@link ProcessNode#joins}.
+     * Changes the membership to the given nodes and waits for the change to complete. A library that changes one member
+     * at a time may take several steps, adding before it removes. New members are already running; see
+     * {@link ProcessNode#joins}.
      *
      * @param leader the node to send the request to
      */
