@@ -2,6 +2,7 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.txn.DependencyCycle.Edge;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -234,7 +235,7 @@ final class CycleDrawing {
     }
 
     private static String round(double value) {
-        return String.format(Locale.ROOT, "%.1f", value);
+        return BigDecimal.valueOf(Math.round(value * 10), 1).toPlainString();
     }
 
     private static String id(Edge.Type type) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The implications between anomalies, the hierarchy of consistency models, and the anomalies that each model forbids.
@@ -149,6 +150,11 @@ final class Lattice {
     private static final Map<String, List<String>> FORBIDDEN_BY = reversed(FORBIDS);
     private static final Map<String, String> COMMON_NAMES = commonNames();
 
+    /** Maps each model to itself and all weaker models. Precomputed, because every check compares hundreds of pairs. */
+    private static final Map<String, Set<String>> SAME_OR_WEAKER = nodes(INCLUDES).stream()
+            .collect(Collectors.toUnmodifiableMap(
+                    model -> model, model -> Set.copyOf(reachable(INCLUDES, Set.of(model)))));
+
     private Lattice() {}
 
     /** Returns all model names, both the common ones and Adya's. */
@@ -200,7 +206,8 @@ final class Lattice {
 
     /** Returns whether one of {@code models} is {@code model} or a stronger model. */
     static boolean includes(Collection<String> models, String model) {
-        return reachable(INCLUDES, canonical(models)).containsAll(canonical(List.of(model)));
+        String weaker = canonical(model);
+        return models.stream().anyMatch(other -> sameOrWeaker(canonical(other)).contains(weaker));
     }
 
     static Boundary boundary(Collection<String> anomalies) {
@@ -220,18 +227,25 @@ final class Lattice {
         Set<String> not = new TreeSet<>();
         Set<String> alsoNot = new TreeSet<>();
         for (String model : impossible) {
-            Set<String> weaker = reachable(INCLUDES, Set.of(model));
-            weaker.remove(model);
-            boolean weakest = weaker.stream().noneMatch(impossible::contains);
+            boolean weakest =
+                    sameOrWeaker(model).stream().noneMatch(other -> !other.equals(model) && impossible.contains(other));
             (weakest ? not : alsoNot).add(COMMON_NAMES.getOrDefault(model, model));
         }
         return new Boundary(List.copyOf(not), List.copyOf(alsoNot));
     }
 
+    private static Set<String> sameOrWeaker(String model) {
+        return SAME_OR_WEAKER.getOrDefault(model, Set.of(model));
+    }
+
+    private static String canonical(String model) {
+        return NAMES.getOrDefault(model, List.of(model)).get(0);
+    }
+
     private static Set<String> canonical(Collection<String> models) {
         Set<String> canonical = new TreeSet<>();
         for (String model : models) {
-            canonical.add(NAMES.getOrDefault(model, List.of(model)).get(0));
+            canonical.add(canonical(model));
         }
         return canonical;
     }
