@@ -29,4 +29,23 @@
       <artifactId>org.ow2.sat4j.core</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- With -Pit, runs the randomized tests in full; see Trials. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>**/*Test.java</include>
+          </includes>
+          <groups>randomized</groups>
+          <systemPropertyVariables>
+            <schism.trials>all</schism.trials>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

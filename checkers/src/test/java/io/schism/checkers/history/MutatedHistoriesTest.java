@@ -2,16 +2,19 @@ package io.schism.checkers.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Trials;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Mutates valid files and checks that each is either read or rejected with a one-line error that gives the location.
  */
+@Tag(Trials.TAG)
 class MutatedHistoriesTest {
     private static final String MUTATION_CHARACTERS = "{}[]()\",:;#_^'\\\n\t @~/<>09aNM-.\u0000\u00ff";
 
@@ -37,7 +40,7 @@ class MutatedHistoriesTest {
     void readsOrRejectsMutatedFile(String validHistory) throws IOException {
         byte[] bytes = validHistory.getBytes(StandardCharsets.UTF_8);
         int acceptedCount = 0;
-        for (int seed = 0; seed < 20_000; seed++) {
+        for (int seed = 0; seed < Trials.of(20_000); seed++) {
             byte[] mutant = mutate(bytes, new Random(seed));
             try {
                 HistoryReader.read(new ByteArrayInputStream(mutant), "h", HistoryOptions.ofDefaults());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -27,8 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * on larger ones. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag(Trials.TAG)
 class DifferentialTest {
-    private static final int HISTORIES = 15_000;
+    private static final int HISTORIES = Trials.of(15_000);
     private static final long FIRST_SEED = Long.getLong("schism.seed", 1);
 
     static List<String> kinds() {
@@ -55,7 +57,7 @@ class DifferentialTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void agreesWithBruteForceOnManyHistories(String kind) {
-        compareWithBruteForce(kind, FIRST_SEED + 1_000_000, 50 * HISTORIES);
+        compareWithBruteForce(kind, FIRST_SEED + 1_000_000, 750_000);
     }
 
     private static void compareWithBruteForce(String kind, long first, int histories) {
@@ -108,7 +110,7 @@ class DifferentialTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void agreesWithReferenceSearch(String kind) {
-        compareWithReferenceSearch(kind, FIRST_SEED, 150);
+        compareWithReferenceSearch(kind, FIRST_SEED, Trials.of(150));
     }
 
     @Tag("soak")

@@ -10,6 +10,7 @@ import io.schism.checkers.Lines;
 import io.schism.checkers.MessageVerifier;
 import io.schism.checkers.MessageVerifier.Call;
 import io.schism.checkers.MessageVerifier.CallHistory;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +37,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and that its message is true of the whole history.
  */
 @Timeout(value = 10, unit = java.util.concurrent.TimeUnit.MINUTES)
+@Tag(Trials.TAG)
 class EvidenceTest {
-    private static final int HISTORIES = 200;
+    private static final int HISTORIES = Trials.of(200);
     private static final String CALL = "(\\S+(?: [^;:]*?)? by process \\d+ \\(operation \\d+\\))";
     private static final String OUTCOME = "((?:succeeded|returned .+?) at \\S+ s)";
     private static final Set<String> QUERIES = Set.of("read", "get", "dequeue");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -11,12 +12,14 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.model.Models;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A linearizable history satisfies every weaker guarantee, so no weaker checker may report it as invalid. */
+@Tag(Trials.TAG)
 class WeakerCheckersTest {
-    private static final int HISTORIES = 4_000;
+    private static final int HISTORIES = Trials.of(4_000);
 
     @ParameterizedTest
     @CsvSource({

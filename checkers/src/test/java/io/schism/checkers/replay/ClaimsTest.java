@@ -8,6 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.MessageVerifier;
 import io.schism.checkers.MessageVerifier.Call;
 import io.schism.checkers.MessageVerifier.CallHistory;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.replay.SimulatedStore.Bug;
@@ -29,10 +30,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Verifies every violation message of {@link Replay} independently against the history of a buggy store. */
+@Tag(Trials.TAG)
 class ClaimsTest {
     private static final int SEEDS = 25;
     private static final int STEPS = 400;
@@ -215,7 +218,7 @@ class ClaimsTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void reportsOnlyTrueMessages(Bug bug) {
         int messages = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < (messages > 0 ? Trials.of(SEEDS) : SEEDS); seed++) {
             History history = Simulation.run(bug, seed, STEPS);
             CheckResult result = new Replay().check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -13,6 +14,7 @@ import io.schism.checkers.replay.SimulatedStore.Bug;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -20,12 +22,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks the same small histories with {@link Replay} and, without revisions, with the linearizability search. The
  * replay has more information, so it must detect every violation that the search detects.
  */
+@Tag(Trials.TAG)
 class ReplayDifferentialTest {
     @ParameterizedTest
     @EnumSource(names = {"NONE", "STALE_READ", "STALE_READ_OF_NEW_POSITION", "FORGETS_ACKNOWLEDGED_WRITE"})
     void detectsEveryViolationThatTheSearchDetects(Bug bug) {
         int detected = 0;
-        for (long seed = 0; seed < 500; seed++) {
+        for (long seed = 0; seed < Trials.of(500); seed++) {
             History history = Simulation.ofRegisters(bug, seed, 150);
             CheckResult search = Linearizable.builder(Models.named("register"))
                     .build()

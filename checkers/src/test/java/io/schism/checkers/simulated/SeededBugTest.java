@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that each checker detects its seeded bug and never reports the correct store as invalid. */
+@Tag(Trials.TAG)
 class SeededBugTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Trials.of(200);
     private static final int OPERATIONS = 200;
 
     static List<Scenario> scenarios() {

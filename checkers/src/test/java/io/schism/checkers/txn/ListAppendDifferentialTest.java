@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.txn.DependencyCycle.Order;
@@ -21,8 +22,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link ListAppend} with a brute-force implementation on many small random histories. */
+@Tag(Trials.TAG)
 class ListAppendDifferentialTest {
-    private static final int HISTORIES = 10_000;
+    private static final int HISTORIES = Trials.of(10_000);
     private static final Budget BUDGET = Budget.ofDefaults();
 
     static ListAppend checker(Order order, int direct) {
@@ -71,7 +73,7 @@ class ListAppendDifferentialTest {
     @ParameterizedTest
     @EnumSource(Order.class)
     void findsSameCycleClassesAsBruteForceInSoakRun(Order order) {
-        compare(order, 0, HISTORIES, 10 * HISTORIES);
+        compare(order, 0, HISTORIES, 100_000);
     }
 
     @Test

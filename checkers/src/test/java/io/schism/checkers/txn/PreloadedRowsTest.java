@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -14,14 +15,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks histories whose keys have non-null initial values. Like null, an initial value precedes every write. */
+@Tag(Trials.TAG)
 class PreloadedRowsTest {
-    private static final int HISTORIES = 1_000;
+    private static final int HISTORIES = Trials.of(1_000);
     private static final Budget BUDGET = Budget.ofDefaults();
     private static final IsolationOptions SERIALIZABLE =
             IsolationOptions.builder().consistencyModels("serializable").build();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.txn.DependencyCycle.Order;
@@ -26,8 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares {@link RwRegister} with a brute-force implementation on many small random histories, under each assumption
  * about the version order.
  */
+@Tag(Trials.TAG)
 class RwRegisterDifferentialTest {
-    private static final int HISTORIES = 4_000;
+    private static final int HISTORIES = Trials.of(4_000);
     private static final Budget BUDGET = Budget.ofDefaults();
     private static final int WFR = 1;
     private static final int SEQUENTIAL = 2;
@@ -50,7 +52,7 @@ class RwRegisterDifferentialTest {
     @ParameterizedTest
     @ValueSource(ints = {0, WFR, SEQUENTIAL, LINEARIZABLE, WFR | SEQUENTIAL | LINEARIZABLE})
     void findsSameCycleClassesAsBruteForceInSoakRun(int assumptions) {
-        compare(assumptions, HISTORIES, 10 * HISTORIES);
+        compare(assumptions, HISTORIES, 40_000);
     }
 
     @ParameterizedTest

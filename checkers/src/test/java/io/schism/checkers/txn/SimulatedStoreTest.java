@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,8 +25,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks simulated stores with known isolation levels. The model that a store guarantees must pass, stronger models
  * must fail, and transformations that preserve a history's meaning must not make it invalid.
  */
+@Tag(Trials.TAG)
 class SimulatedStoreTest {
-    private static final int SEEDS = 150;
+    private static final int ALL_SEEDS = 150;
+    private static final int SEEDS = Trials.of(ALL_SEEDS);
     private static final Budget BUDGET = Budget.ofDefaults();
 
     private static Checker checker(boolean lists, String model) {
@@ -62,7 +66,8 @@ class SimulatedStoreTest {
         for (boolean lists : new boolean[] {true, false}) {
             int invalid = 0;
             boolean named = false;
-            for (long seed = 0; seed < SEEDS; seed++) {
+            // Some anomalies are too rare for the sample, so continue until one appears.
+            for (long seed = 0; seed < (named ? SEEDS : ALL_SEEDS); seed++) {
                 History history = Simulation.run(seed, level, lists, 5, 60, 0.05);
 
                 CheckResult result = checker(lists, model).check(history, BUDGET);

@@ -6,6 +6,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +27,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Verifies that a transactional history is reported valid only if some version order satisfies the consistency model.
  */
+@Tag(Trials.TAG)
 class VersionOrderTest {
-    private static final int HISTORIES = 600;
+    private static final int HISTORIES = Trials.of(600);
 
     private static CheckResult check(String model, History history, boolean lists) {
         IsolationOptions options =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -16,6 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -23,8 +25,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks that simulated watches are reported as valid when correct, and as invalid when they have a seeded bug. Events
  * are batched into responses at random.
  */
+@Tag(Trials.TAG)
 class WatchSimulationTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Trials.of(200);
     private static final String[] KEYS = {"a", "ab", "b", "c"};
 
     /** A seeded bug in a watch. */
