@@ -7,32 +7,19 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a {@link SimulatedRun}. It has its own thread, which runs only while the scheduler waits for it. */
-final class SimulatedProcess implements Runnable {
+/** One process of a {@link SimulatedRun}. Not thread-safe: the run lets only one thread proceed at a time. */
+final class SimulatedProcess {
     private final Semaphore resumed = new Semaphore(0);
-    private final Semaphore yielded = new Semaphore(0);
-    private volatile @Nullable Operation task;
-    private volatile @Nullable Outcome outcome;
-    private volatile Client client;
+    private @Nullable Operation task;
+    private Client client;
+    private boolean paused;
 
     SimulatedProcess(Client client) {
         this.client = client;
     }
 
-    // Called by the scheduler.
-
     void begin(Operation operation) {
-        outcome = null;
         task = operation;
-    }
-
-    /**
-     * Runs the process until its next store call (returning null) or the end of its operation (returning the outcome).
-     */
-    @Nullable Outcome advance() {
-        resumed.release();
-        yielded.acquireUninterruptibly();
-        return outcome;
     }
 
     /** Returns the operation in progress, or null. */
@@ -49,20 +36,9 @@ final class SimulatedProcess implements Runnable {
         client = fresh;
     }
 
-    // Called on the process's own thread.
-
-    @Override
-    public void run() {
-        while (true) {
-            resumed.acquireUninterruptibly();
-            Operation operation = Objects.requireNonNull(task, "task");
-            outcome = perform(operation);
-            yielded.release();
-        }
-    }
-
     /** Invokes the operation and maps exceptions to outcomes, like the real engine. */
-    private Outcome perform(Operation operation) {
+    Outcome perform() {
+        Operation operation = Objects.requireNonNull(task, "task");
         try {
             return client.invoke(operation);
         } catch (RuntimeException e) {
@@ -70,9 +46,20 @@ final class SimulatedProcess implements Runnable {
         }
     }
 
-    /** Yields to the scheduler. */
-    void pause() {
-        yielded.release();
+    /** Lets another thread proceed by calling {@code handOver}, and blocks until this process is resumed. */
+    void pause(Runnable handOver) {
+        paused = true;
+        handOver.run();
         resumed.acquireUninterruptibly();
+    }
+
+    /** Hands over to the thread on which this process is paused. Returns false if there is none. */
+    boolean resumeIfPaused() {
+        if (!paused) {
+            return false;
+        }
+        paused = false;
+        resumed.release();
+        return true;
     }
 }

@@ -19,20 +19,26 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a workload against an in-memory store under a deterministic scheduler. One process runs at a time, and at each
  * store call a seeded random choice picks the next, so calls interleave freely while the seed determines the history.
  * Each call takes 1 ms of simulated time. Single use.
+ *
+ * <p>The scheduler has no thread of its own. It runs on the thread of the process that has just yielded, so that a
+ * context switch, which is slow on a busy machine, is needed only where two operations interleave.
  */
 public final class SimulatedRun {
+    private static final int NONE = -1;
     private static final long CALL_NANOS = 1_000_000;
     private static final long STALL_TIMEOUT_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -42,8 +48,16 @@ public final class SimulatedRun {
     private final Random random;
     private final List<Operation> history = new ArrayList<>();
     private final List<SimulatedProcess> actors = new ArrayList<>();
-    private final Map<Thread, SimulatedProcess> byThread = new HashMap<>();
+    private final ThreadLocal<SimulatedProcess> running = new ThreadLocal<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "simulated-process");
+        thread.setDaemon(true);
+        return thread;
+    });
     private Context context;
+    private Generator generator;
+    private long waiting;
+    private CompletableFuture<Void> finished;
 
     private SimulatedRun(Workload workload, WorkloadOptions options, MemoryCluster cluster) {
         this.workload = workload;
@@ -84,61 +98,103 @@ public final class SimulatedRun {
     /** Runs the workload, including its final phase, and returns the history. */
     public static History run(Workload workload, WorkloadOptions options, MemoryCluster cluster) {
         SimulatedRun simulation = new SimulatedRun(workload, options, cluster);
-        simulation.begin();
-        simulation.drive(workload.pacedGenerator(options));
-        History main = History.of(simulation.history);
-        cluster.endMainPhase();
-        FinalPhase finalPhase = workload.finalPhase(options);
-        main.operations().forEach(finalPhase::accept);
-        simulation.drive(finalPhase.generator());
-        return History.of(simulation.history);
+        try {
+            simulation.begin();
+            simulation.drive(workload.pacedGenerator(options));
+            History main = History.of(simulation.history);
+            cluster.endMainPhase();
+            FinalPhase finalPhase = workload.finalPhase(options);
+            main.operations().forEach(finalPhase::accept);
+            simulation.drive(finalPhase.generator());
+            return History.of(simulation.history);
+        } finally {
+            simulation.threads.shutdown();
+        }
     }
 
     private void begin() {
         for (int thread = 0; thread < options.concurrency(); thread++) {
-            SimulatedProcess actor = new SimulatedProcess(workload.open(cluster, thread % options.nodes()));
-            Thread worker = new Thread(actor, "actor-" + thread);
-            worker.setDaemon(true);
-            actors.add(actor);
-            byThread.put(worker, actor);
-            worker.start();
+            actors.add(new SimulatedProcess(workload.open(cluster, thread % options.nodes())));
         }
-        cluster.attachScheduler(
-                () -> {
-                    SimulatedProcess actor = byThread.get(Thread.currentThread());
-                    if (actor != null) {
-                        actor.pause();
-                    }
-                },
-                () -> context.time());
+        cluster.attachScheduler(this::yieldToScheduler, () -> context.time());
     }
 
-    private void drive(Generator generator) {
-        Generator current = generator;
-        long waiting = 0;
+    private void drive(Generator phase) {
+        generator = phase;
+        waiting = 0;
+        finished = new CompletableFuture<>();
+        threads.execute(() -> work(this::schedule));
+        finished.join();
+    }
+
+    /** Performs operations on this thread until the phase ends or a process is due that is paused on another thread. */
+    private void work(IntSupplier first) {
+        try {
+            for (int next = first.getAsInt(); next != NONE; next = schedule()) {
+                SimulatedProcess actor = actors.get(next);
+                if (actor.resumeIfPaused()) {
+                    return;
+                }
+                running.set(actor);
+                Outcome outcome = actor.perform();
+                running.remove();
+                Operation completion = complete(next, outcome);
+                generator = generator.update(context, completion);
+            }
+            finished.complete(null);
+        } catch (RuntimeException | Error e) {
+            finished.completeExceptionally(e);
+        }
+    }
+
+    /** Called before each store call. Returns when it is the calling process's turn again. */
+    private void yieldToScheduler() {
+        SimulatedProcess self = running.get();
+        if (self == null) {
+            return;
+        }
+        running.remove();
+        int next;
+        try {
+            next = schedule();
+        } catch (RuntimeException e) {
+            throw new AssertionError("the generator failed", e); // must not become the outcome of the operation
+        }
+        SimulatedProcess other = actors.get(next);
+        if (other != self) {
+            self.pause(() -> {
+                if (!other.resumeIfPaused()) {
+                    threads.execute(() -> work(() -> next));
+                }
+            });
+        }
+        running.set(self);
+    }
+
+    /** Invokes the operations that are due. Returns the process that runs next, or {@link #NONE} if the phase is over. */
+    private int schedule() {
         while (waiting < STALL_TIMEOUT_NANOS) {
-            Generator.Next step = current.next(context);
+            Generator.Next step = generator.next(context);
             @Nullable Operation planned = step instanceof Generator.Emit emit ? emit.operation() : null;
             List<Integer> busy = busy();
             boolean due = planned != null && planned.time() <= context.time();
             if (due && random.nextInt(busy.size() + 1) == 0) {
-                current = ((Generator.Emit) step).rest().update(invoke(Objects.requireNonNull(planned)), planned);
+                generator = ((Generator.Emit) step).rest().update(invoke(Objects.requireNonNull(planned)), planned);
                 waiting = 0;
                 continue;
             }
-            current = step instanceof Generator.Pending pending ? pending.rest() : current;
+            generator = step instanceof Generator.Pending pending ? pending.rest() : generator;
             if (busy.isEmpty() && step == Generator.Next.exhausted()) {
-                return;
+                return NONE;
             }
             context = context.at(context.time() + CALL_NANOS);
             waiting += CALL_NANOS;
             if (!busy.isEmpty()) {
-                Operation completion = advance(busy.get(random.nextInt(busy.size())));
-                current = completion == null ? current : current.update(context, completion);
+                return busy.get(random.nextInt(busy.size()));
             }
         }
         throw new AssertionError("no operation was invoked for " + STALL_TIMEOUT_NANOS / 1_000_000_000
-                + " s of simulated time: " + current);
+                + " s of simulated time: " + generator);
     }
 
     private List<Integer> busy() {
@@ -159,13 +215,9 @@ public final class SimulatedRun {
         return context;
     }
 
-    private @Nullable Operation advance(int thread) {
+    private Operation complete(int thread, Outcome outcome) {
         SimulatedProcess actor = actors.get(thread);
         Operation invocation = Objects.requireNonNull(actor.operation(), "operation");
-        Outcome outcome = actor.advance();
-        if (outcome == null) {
-            return null;
-        }
         actor.end();
         boolean hasValue = outcome.type() == Operation.Type.OK || outcome.value() != null;
         Object value = hasValue ? outcome.value() : invocation.value();
