@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs campaigns against a shell script that stands in for Schism and returns scripted verdicts. */
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
-class CampaignTest {
+class CampaignIT {
     private static final String FAKE_SCHISM = """
             #!/bin/sh
             # Creates a run directory and prints its verdict, as Schism does.

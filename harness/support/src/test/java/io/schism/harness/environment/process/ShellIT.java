@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
-final class ShellTest {
+final class ShellIT {
     private static Shell shell(String tool) {
         return switch (tool) {
             case "setsid" -> Shell.withSetsid();
