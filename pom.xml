@@ -413,7 +413,7 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${schism.test.access} ${schism.test.jvm}</argLine>
-            <excludedGroups>${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+            <excludedGroups>${schism.excluded.soak}</excludedGroups>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <!-- Integration tests mostly wait, so two forked JVMs fit on two cores. -->
             <forkCount>2</forkCount>
