@@ -22,12 +22,19 @@ public interface Symptom {
     boolean resembles(Violation violation);
 
     /**
-     * Returns why a violation that resembles this bug cannot be attributed to it, as a clause; empty if it can.
+     * Returns why a violation cannot be attributed to this bug, as a clause; empty if it can. By default, it can if it
+     * {@linkplain #resembles resembles} the bug.
      *
      * @param total how many violations the run has
      */
     default Optional<String> missingEvidence(Violation violation, int total) {
-        return Optional.empty();
+        return resembles(violation) ? Optional.empty() : unexplained(violation);
+    }
+
+    /** Returns the {@link #missingEvidence} for a violation that does not resemble the bug. */
+    static Optional<String> unexplained(Violation violation) {
+        return Optional.of(
+                "that bug does not explain the run's " + violation.evidence().title() + " violation");
     }
 
     /**

@@ -56,7 +56,9 @@ public interface Binaries {
         return Map.of();
     }
 
-    /** Returns the environment variables with which the provider finds its {@link #harnessImageBinaries} in the image. */
+    /**
+     * Returns the environment variables with which the provider finds its {@link #harnessImageBinaries} in the image.
+     */
     default Map<String, String> harnessImageVariables() {
         return Map.of();
     }

@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The registry of the plug-ins that one class loader provides: systems, environments, faults and any other service listed in
- * {@code META-INF/services}. Immutable. The command line creates one registry and passes it to everything that looks up
- * a plug-in by name.
+ * The registry of the plug-ins that one class loader provides: systems, environments, faults and any other service
+ * listed in {@code META-INF/services}. Immutable. The command line creates one registry and passes it to everything
+ * that looks up a plug-in by name.
  */
 public final class Plugins {
     private final ClassLoader loader;

@@ -71,7 +71,8 @@ public final class Recognition {
     }
 
     /**
-     * Returns the label like {@link #label(RunRecord, KnownBugs, List, Budget)}, for a run whose record may be an excerpt.
+     * Returns the label like {@link #label(RunRecord, KnownBugs, List, Budget)}, for a run whose record may be an
+     * excerpt.
      *
      * @param archive the whole history
      */
@@ -173,10 +174,7 @@ public final class Recognition {
         }
         for (Violation violation : violations) {
             meter.checkTime();
-            Optional<String> missing = symptom.resembles(violation)
-                    ? symptom.missingEvidence(violation, violations.size())
-                    : Optional.of("that bug does not explain the run's "
-                            + violation.evidence().title() + " violation");
+            Optional<String> missing = symptom.missingEvidence(violation, violations.size());
             if (missing.isPresent()) {
                 return missing;
             }
@@ -250,7 +248,9 @@ public final class Recognition {
         return checkerOf(part).map(checker -> checker.check(history, limits));
     }
 
-    /** Checks the whole history again without loading it. Returns empty if the checker or the archive cannot do that. */
+    /**
+     * Checks the whole history again without loading it. Returns empty if the checker or the archive cannot do that.
+     */
     private Optional<CheckResult> recheckArchive(CheckResult part, Budget limits) {
         if (!(checkerOf(part).orElse(null) instanceof IncrementalChecker checker)) {
             return Optional.empty();

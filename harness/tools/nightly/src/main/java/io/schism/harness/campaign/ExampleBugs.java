@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The known bugs of the example plug-ins. They are listed here, rather than in the examples, so that {@code schism bugs}
- * can show them and explain how to build an example before it is installed.
+ * The known bugs of the example plug-ins. They are listed here, rather than in the examples, so that
+ * {@code schism bugs} can show them and explain how to build an example before it is installed.
  */
 final class ExampleBugs {
     private static final String EXAMPLE = "examples/sofajraft";

@@ -70,14 +70,17 @@ enum EtcdSymptom implements Symptom {
     @Override
     public Optional<String> missingEvidence(Violation violation, int total) {
         if (rule == null) {
-            return firstEvents(violation, total);
+            return resembles(violation) ? firstEvents(violation, total) : Symptom.unexplained(violation);
         }
-        Cause cause = violation.cause(rule).orElseThrow();
+        Optional<Cause> cause = violation.cause(rule);
+        if (cause.isEmpty()) {
+            return Symptom.unexplained(violation);
+        }
         return switch (this) {
             case LATE_READ_INDEX -> lateResponses(violation);
-            case EXPIRED_LOCK -> expiredLock(violation.run(), cause);
+            case EXPIRED_LOCK -> expiredLock(violation.run(), cause.get());
             case STALLED_LEADER_REVOKES, PAUSED_LEADER_REVOKES, PARTITIONED_LEADER_REVOKES ->
-                revokedByOldLeader(violation, cause);
+                revokedByOldLeader(violation, cause.get());
             default -> Optional.empty();
         };
     }
