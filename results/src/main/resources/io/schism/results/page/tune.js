@@ -1,7 +1,7 @@
 // Draws failover time against tolerated pause, and a heat map of all settings. Times are in milliseconds.
 (() => {
   "use strict";
-  const { settings, front, measured, chosen, pauseMs: pause } = page.data;
+  const { settings, front, measured, chosen, requiredPauseMs: pause } = page.data;
   const formatMillis = millis => page.duration(millis * 1e6);
   const formatSetting = setting => formatMillis(setting.heartbeatMs) + "/" + formatMillis(setting.electionTimeoutMs);
   const sameSetting = (a, b) => Boolean(a && b) && a.heartbeatMs === b.heartbeatMs && a.electionTimeoutMs === b.electionTimeoutMs;
@@ -27,11 +27,11 @@
     svg.append("g").attr("class", "axis").attr("transform", "translate(0," + bottom + ")").call(d3.axisBottom(x).ticks(width / 90).tickFormat(formatMillis));
     svg.append("g").attr("class", "axis").attr("transform", "translate(" + left + ",0)").call(d3.axisLeft(y).ticks(6).tickFormat(formatMillis));
     svg.append("text").attr("class", "muted").attr("x", width - right).attr("y", bottom + 38).attr("text-anchor", "end").text("longest tolerated leader pause");
-    svg.append("text").attr("class", "muted").attr("x", left + 8).attr("y", top + 6).text("outage, median");
+    svg.append("text").attr("class", "muted").attr("x", left + 8).attr("y", top + 6).text("median failover time");
     svg.append("line").attr("class", "tune-pause").attr("x1", x(pause)).attr("x2", x(pause)).attr("y1", top + 14).attr("y2", bottom);
     const leftward = x(pause) > width / 2;
     svg.append("text").attr("class", "fault-name").attr("x", x(pause) + (leftward ? -6 : 6)).attr("y", bottom - 8)
-      .attr("text-anchor", leftward ? "end" : "start").text(formatMillis(pause) + " must be tolerated");
+      .attr("text-anchor", leftward ? "end" : "start").text(formatMillis(pause) + " with the margin");
     svg.append("path").attr("class", "tune-front").attr("d", d3.line(s => x(s.toleratedPauseMs), s => y(s.failoverP50Ms))(front));
     addTooltip(svg.append("g").selectAll("circle").data(viable).join("circle").attr("class", "tune-simulated")
       .attr("cx", s => x(s.toleratedPauseMs)).attr("cy", s => y(s.failoverP50Ms)).attr("r", 4), describe);

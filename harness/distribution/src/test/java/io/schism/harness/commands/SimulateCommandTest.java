@@ -61,6 +61,22 @@ class SimulateCommandTest {
         assertThat(page).content().contains("Simulated, not measured", "data-cluster", "\"leader\"");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--system ratis --election-timeout 5s | rpc.timeout.min 200 ms, rpc.timeout.max 5 s",
+                "--system ratis --timeouts rpc.timeout.min=5s,rpc.timeout.max=5200ms | rpc.timeout.min 5 s",
+                "--disk-delay 400ms | An fsync pauses the leader, and 13% of these fsyncs last longer",
+                "--election-timeout 1s,2500ms | n3 (heartbeat 100 ms, election timeout 2.50 s)",
+                "--rtt 1ms,70ms | with the leader in zone b"
+            })
+    void explainsWhatItSimulated(String arguments, String expected) {
+        assertThat(CommandRun.of(("simulate --trials 100 " + arguments).split(" "))
+                        .out())
+                .contains(expected);
+    }
+
     @Test
     void acceptsFractionalMilliseconds() {
         CommandRun run = CommandRun.of(

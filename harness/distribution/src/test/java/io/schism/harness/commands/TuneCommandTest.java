@@ -61,7 +61,10 @@ class TuneCommandTest {
                 CommandRun.of("tune", "--from-logs", log.toString(), "--check", "heartbeat=100ms,election-timeout=1s");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
-        assertThat(run.out()).contains("elections: 1 (1 after a pause", "INVALID  A leader pause of 2.4 s always");
+        assertThat(run.out())
+                .contains(
+                        "1 election in the logs; 1 followed an fsync above 1 s on n1.",
+                        "INVALID  A leader pause of 2.4 s always");
     }
 
     @ParameterizedTest
@@ -82,7 +85,7 @@ class TuneCommandTest {
                 raft2026/02/03 08:12:03 INFO: raft.node: 3c changed leader from 3c to 1a at term 8
                 """);
 
-        CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), option);
+        CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), "--runs", directory.toString(), option);
 
         assertThat(run.exit()).isEqualTo(exit);
         assertThat(run.out()).contains(text);
@@ -96,21 +99,31 @@ class TuneCommandTest {
                 Detected pause in JVM or host machine approximately 95.100s without any GCs.
                 """);
 
-        CommandRun run = CommandRun.of("tune", "--system", "ratis", "--from-logs", log.toString());
+        CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), "--runs", directory.toString());
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
         assertThat(run.out())
-                .contains("INVALID  No setting", "shuts down after a pause of more than 60 s", "--pause 620ms");
+                .contains(
+                        "FIX  No timeout fixes this: fix the pauses.",
+                        "shuts down after a pause of more than 60 s",
+                        "--pause 620ms");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "--system ratis --binary 3.5 | --binary needs --system etcd",
+                "--system ratis --binary 3.5 | --binary",
                 "--check heartbeat=1.5ms,election-timeout=1s | heartbeat must be whole milliseconds",
                 "--env ssh | --env ssh requires --hosts",
                 "--env ssh --hosts a,b,c --rtt 5ms | --rtt has no effect with --env ssh",
+                "--margin 0.5x | must be a factor from 1x",
+                "--fsync-spikes 2s | must be a length and a mean interval",
+                "--fsync-spikes 2s/1m --pause 1s | mutually exclusive",
+                "--fsync-spikes 2s/1m --format helm | must be one of flags, env, kubeadm, k3s, talos",
+                "--fsync-spikes 2s/1m --current election-timeout=200 | at least five heartbeats",
+                "--zones a,a,b --rtt 1ms,9ms --nodes 5 | contradicts the 3 nodes",
+                "--system ratis --from-metrics . | does not support Apache Ratis",
                 "--env docker | must be local or ssh",
                 "--budget 0s | --budget (0s) must be longer",
                 "--rtt 1,5ms | is not a duration; write it as 500ms, 1.5s or 1m30s"
@@ -120,6 +133,18 @@ class TuneCommandTest {
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
         assertThat(run.err()).contains(reason);
+    }
+
+    @Test
+    void keepsTheDefaultIfItToleratesTheSpikes(@TempDir Path runs) {
+        CommandRun run =
+                CommandRun.of("tune", "--rtt", "12ms", "--fsync-spikes", "300ms/10s", "--runs", runs.toString());
+
+        assertThat(run.exit()).isZero();
+        assertThat(run.out())
+                .startsWith("KEEP  Keep the default, 100 ms/1 s.")
+                .contains("This advice is simulated")
+                .doesNotContain("--election-timeout");
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
  */
 public final class ClusterModel {
     /** The largest cluster size for which a set of nodes fits into the bits of an int. */
-    private static final int MAX_NODES = 31;
+    public static final int MAX_NODES = 31;
 
     /** The interval between client writes under load, in nanoseconds. */
     private static final long CLIENT_WRITE_INTERVAL = Duration.ofMillis(5).toNanos();

@@ -3,6 +3,7 @@ package io.schism.harness.tuning;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.schism.harness.tuning;
 
+import io.schism.harness.system.timeouts.LogEvent;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.LogParser.LeaderChange;
 import io.schism.harness.tuning.LogParser.Pause;
 import io.schism.harness.tuning.LogParser.Trigger;
@@ -18,14 +21,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The pauses and elections in the logs of an etcd or Apache Ratis cluster. Immutable.
+ * The pauses and elections in the logs of a cluster. Immutable.
  *
  * @param files the number of files read
- * @param pauses late heartbeats, slow syncs and JVM pauses, longest first
+ * @param system the name of the system that wrote the logs; empty if no line was recognized
+ * @param timeouts the most recently logged timeouts
+ * @param members the number of members that the logs cover
+ * @param span the time from the first to the last timestamp; zero if there are none
+ * @param stalls slow fsyncs, pauses and late heartbeats, longest first, each listed once even if it was logged in
+ *     several lines
  * @param elections the elections in time order, each listed once even if several members logged it
  * @param unparsed {@code FILE:LINE} of each line that announces a pause or an election but could not be parsed
  */
-public record ClusterLogs(int files, List<Duration> pauses, List<Election> elections, List<String> unparsed) {
+public record ClusterLogs(
+        int files,
+        Optional<String> system,
+        Optional<Timeouts> timeouts,
+        int members,
+        Duration span,
+        List<Stall> stalls,
+        List<Election> elections,
+        List<String> unparsed) {
     /** Tolerance for clock skew between members, and for timestamps that are truncated to seconds. */
     private static final Duration SKEW = Duration.ofSeconds(1);
 
@@ -47,8 +63,20 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
      * An election that produced a leader.
      *
      * @param source the earliest line that reports it, as {@code FILE:LINE}
+     * @param stall the stall that caused it, if the cause is {@link Cause#PAUSE}
      */
-    public record Election(long term, Cause cause, String source) {}
+    public record Election(long term, Cause cause, String source, Optional<Stall> stall) {}
+
+    /**
+     * A stall of one node.
+     *
+     * @param node the logged name of the node, or else the name of its log file
+     */
+    public record Stall(String node, Duration length, LogEvent.Stall.Kind kind) {
+        private static Stall of(Pause pause) {
+            return new Stall(pause.node(), pause.length(), pause.stall().kind());
+        }
+    }
 
     /**
      * Identifies an election. The leader's name is included because the logs may cover several clusters that use the
@@ -56,12 +84,15 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
      */
     private record Term(String group, long number, String leader) {
         static Term of(LeaderChange change) {
-            return new Term(change.group(), change.term(), change.leader());
+            return new Term(
+                    change.event().group(),
+                    change.event().term(),
+                    change.event().leader());
         }
     }
 
     public ClusterLogs {
-        pauses = List.copyOf(pauses);
+        stalls = List.copyOf(stalls);
         elections = List.copyOf(elections);
         unparsed = List.copyOf(unparsed);
     }
@@ -69,12 +100,13 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
     /**
      * Reads a file, a pipe, or all files below a directory. Follows symbolic links and decompresses gzip.
      *
+     * @param systems the systems that may have written the logs, by name
      * @throws IOException if a file cannot be read; the message names it
      */
-    public static ClusterLogs read(Path path) throws IOException {
+    public static ClusterLogs read(Path path, Map<String, TimeoutModel> systems) throws IOException {
         List<LogParser> logs = new ArrayList<>();
         for (Path file : LogFiles.find(path)) {
-            LogParser log = new LogParser(file.toString());
+            LogParser log = new LogParser(file.toString(), systems);
             try {
                 LogFiles.read(file, log::accept);
             } catch (IOException e) {
@@ -82,15 +114,74 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
             }
             logs.add(log);
         }
-        List<Pause> pauses = logs.stream().flatMap(LogParser::pauses).toList();
+        List<Pause> pauses = logs.stream()
+                .flatMap(log -> merged(log.pauses().toList()).stream())
+                .toList();
+        List<LogParser> recognized = logs.stream()
+                .filter(log -> log.system().isPresent())
+                .sorted(Comparator.comparing((LogParser log) -> log.lastTime().orElse(Instant.MIN))
+                        .reversed())
+                .toList();
         return new ClusterLogs(
                 logs.size(),
+                recognized.stream().flatMap(log -> log.system().stream()).findFirst(),
+                recognized.stream().flatMap(log -> log.timeouts().stream()).findFirst(),
+                (int) recognized.stream().flatMap(LogParser::members).distinct().count(),
+                span(recognized),
                 pauses.stream()
-                        .map(Pause::length)
-                        .sorted(Comparator.reverseOrder())
+                        .map(Stall::of)
+                        .sorted(Comparator.comparing(Stall::length).reversed())
                         .toList(),
                 elections(logs, pauses),
                 logs.stream().flatMap(LogParser::unparsed).toList());
+    }
+
+    /** Returns the lengths of the stalls, longest first. */
+    public List<Duration> pauses() {
+        return stalls.stream().map(Stall::length).toList();
+    }
+
+    private static Duration span(List<LogParser> logs) {
+        Optional<Instant> first =
+                logs.stream().flatMap(log -> log.firstTime().stream()).min(Comparator.naturalOrder());
+        Optional<Instant> last =
+                logs.stream().flatMap(log -> log.lastTime().stream()).max(Comparator.naturalOrder());
+        return first.isPresent() && last.isPresent() && last.get().isAfter(first.get())
+                ? Duration.between(first.get(), last.get())
+                : Duration.ZERO;
+    }
+
+    /**
+     * Merges the lines that report one stall: a leader logs a slow fsync, and then a late heartbeat for each follower.
+     * The result has the kind and length of the fsync or pause, because heartbeats are late by the stall plus up to one
+     * interval.
+     */
+    private static List<Pause> merged(List<Pause> logged) {
+        List<Pause> merged = new ArrayList<>();
+        for (Pause pause : logged) {
+            Pause last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            if (last == null || !isSameStall(last, pause)) {
+                merged.add(pause);
+            } else if (isLateHeartbeat(last)
+                    && (!isLateHeartbeat(pause) || pause.length().compareTo(last.length()) > 0)) {
+                merged.set(merged.size() - 1, pause);
+            }
+        }
+        return merged;
+    }
+
+    private static boolean isSameStall(Pause first, Pause second) {
+        // A late heartbeat that is much longer than the fsync had another cause as well.
+        Duration tolerance = Grid.max(first.length(), second.length()).dividedBy(2);
+        return (isLateHeartbeat(first) || isLateHeartbeat(second))
+                && first.length().minus(second.length()).abs().compareTo(tolerance) <= 0
+                && first.end().isPresent()
+                && second.end().isPresent()
+                && Duration.between(first.end().get(), second.end().get()).abs().compareTo(tolerance) <= 0;
+    }
+
+    private static boolean isLateHeartbeat(Pause pause) {
+        return pause.stall().kind() == LogEvent.Stall.Kind.LATE_HEARTBEAT;
     }
 
     /** Returns the elections with the given cause. */
@@ -107,7 +198,7 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
         Map<Term, String> previousLeaders = new HashMap<>();
         for (LeaderChange change : changes) {
             earliest.putIfAbsent(Term.of(change), change);
-            change.previous().ifPresent(previous -> previousLeaders.put(Term.of(change), previous));
+            change.event().previous().ifPresent(previous -> previousLeaders.put(Term.of(change), previous));
         }
 
         // A node that restarts logs the current leader even without an election. Match each node start with the first
@@ -132,16 +223,17 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
             Optional<String> lastLeader = Optional.ofNullable(leaders.put(term.group(), term.leader()));
             Optional<String> previous =
                     Optional.ofNullable(previousLeaders.get(term)).or(() -> lastLeader);
-            boolean bootstrap = term.number() <= (term.group().equals(LogParser.ETCD) ? 2 : 1);
+            Optional<Pause> pause = Optional.empty();
             Cause cause;
             if (afterTransfer.contains(change)) {
                 cause = Cause.TRANSFER;
-            } else if (bootstrap || afterStart.contains(change)) {
+            } else if (change.event().bootstrap() || afterStart.contains(change)) {
                 cause = Cause.START;
             } else {
-                cause = followsPause(change, previous, pauses) ? Cause.PAUSE : Cause.UNEXPLAINED;
+                pause = causingPause(change, previous, pauses);
+                cause = pause.isPresent() ? Cause.PAUSE : Cause.UNEXPLAINED;
             }
-            elections.add(new Election(term.number(), cause, change.source()));
+            elections.add(new Election(term.number(), cause, change.source(), pause.map(Stall::of)));
         });
         return elections;
     }
@@ -149,7 +241,7 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
     private static Optional<LeaderChange> firstAfter(Trigger trigger, Duration tolerance, List<LeaderChange> changes) {
         Instant from = trigger.time().minus(tolerance);
         return changes.stream()
-                .filter(change -> change.group().equals(trigger.group()))
+                .filter(change -> change.event().group().equals(trigger.group()))
                 .filter(change ->
                         change.time().filter(time -> !time.isBefore(from)).isPresent())
                 .findFirst();
@@ -160,19 +252,22 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
     }
 
     /**
-     * Returns whether a logged pause explains the leader change: the previous leader paused, or several followers did,
-     * which can cost the leader its quorum.
+     * Returns the logged pause that explains the leader change: one of the previous leader, or the longest of several
+     * followers, which can cost the leader its quorum.
      */
-    private static boolean followsPause(LeaderChange change, Optional<String> previous, List<Pause> pauses) {
-        List<Optional<String>> paused = pauses.stream()
+    private static Optional<Pause> causingPause(LeaderChange change, Optional<String> previous, List<Pause> pauses) {
+        List<Pause> coinciding = pauses.stream()
                 .filter(pause ->
                         change.time().filter(time -> canCause(pause, time)).isPresent())
-                .map(Pause::member)
-                .distinct()
+                .sorted(Comparator.comparing(Pause::length).reversed())
                 .toList();
-        return paused.size() > 1
-                || paused.stream()
-                        .anyMatch(member -> member.isEmpty() || previous.isEmpty() || member.equals(previous));
+        boolean several = coinciding.stream().map(Pause::member).distinct().count() > 1;
+        return coinciding.stream()
+                .filter(pause -> pause.member().isEmpty()
+                        || previous.isEmpty()
+                        || pause.member().equals(previous))
+                .findFirst()
+                .or(() -> coinciding.stream().filter(pause -> several).findFirst());
     }
 
     /**

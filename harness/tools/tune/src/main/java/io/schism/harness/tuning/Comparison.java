@@ -3,6 +3,7 @@ package io.schism.harness.tuning;
 import io.schism.checkers.Verdict;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,10 +9,13 @@ import io.schism.harness.environment.ssh.SshProvider;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
-import io.schism.harness.simulation.Network;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.system.Database;
+import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemOptions;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
+import io.schism.harness.system.timeouts.Tunable;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.LinkImpairment;
@@ -30,24 +33,24 @@ import java.util.TreeMap;
 /**
  * The system under test and its network and disk conditions.
  *
- * @param system {@code etcd}, {@code ratis}, or a plugin system
- * @param nodes the cluster size
- * @param roundTrip the round-trip time between nodes
+ * @param system the name of the system
+ * @param topology the nodes and the round-trip times between them
  * @param jitter the mean additional round-trip time
  * @param loss the fraction of packets lost between nodes
  * @param diskDelay the additional fsync latency
+ * @param fsyncStalls whether a leader stall is injected by blocking its fsyncs, rather than by pausing its process
  * @param settings additional system settings, from {@code --set}
- * @param program the value of {@code --binary}; empty to use the etcd on the PATH
+ * @param program the value of {@code --binary}; empty for the default binary
  * @param machines the remote hosts, if any; latency is then measured instead of imposed
  * @param plugins the registry that provides the system
  */
 public record Conditions(
         String system,
-        int nodes,
-        Duration roundTrip,
+        Topology topology,
         Duration jitter,
         double loss,
         Duration diskDelay,
+        boolean fsyncStalls,
         Map<String, String> settings,
         Optional<String> program,
         Optional<Machines> machines,
@@ -69,23 +72,21 @@ public record Conditions(
     private static final Duration LOOPBACK = Duration.ofNanos(150_000);
 
     public Conditions {
-        if (isPlugin(system)
-                && plugins.userSystems().stream().noneMatch(type -> type.name().equals(system))) {
-            throw new IllegalArgumentException(
-                    "--system (" + system + ") must be etcd, ratis or a system from --plugin");
+        DatabaseProvider provider = plugins.system(system);
+        if (!(provider instanceof Tunable) && !plugins.userSystems().contains(provider)) {
+            throw new IllegalArgumentException("--system (" + system + ") must be "
+                    + String.join(", ", tunableSystems(plugins).keySet()) + " or a system from --plugin");
         }
-        if (nodes < 3 || nodes > 9) {
-            throw new IllegalArgumentException("--nodes (" + nodes + ") must be 3 to 9");
+        system = provider.name();
+        if (topology.nodes() < 3 || topology.nodes() > 9) {
+            throw new IllegalArgumentException("--nodes (" + topology.nodes() + ") must be 3 to 9");
         }
         if (!(loss >= 0 && loss < 0.5)) {
             throw new IllegalArgumentException("--loss must be at least 0% and below 50%");
         }
-        if (program.isPresent() && !system.equals("etcd")) {
-            throw new IllegalArgumentException("--binary needs --system etcd");
-        }
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // sorted, for a stable plan.txt
         for (String tunedSetting : List.of("heartbeat", "election-timeout", "pre-vote")) {
-            if (!isPlugin(system) && settings.containsKey(tunedSetting)) {
+            if (provider instanceof Tunable && settings.containsKey(tunedSetting)) {
                 throw new IllegalArgumentException("--set " + tunedSetting + " is not allowed: tune sets it");
             }
         }
@@ -95,11 +96,11 @@ public record Conditions(
     public Conditions(String system, int nodes, Duration roundTrip, Duration jitter, double loss, Duration diskDelay) {
         this(
                 system,
-                nodes,
-                roundTrip,
+                Topology.uniform(nodes, roundTrip),
                 jitter,
                 loss,
                 diskDelay,
+                false,
                 Map.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -113,43 +114,87 @@ public record Conditions(
      */
     public Conditions measuredOn(List<String> hosts) throws IOException {
         Path directory = ScratchFiles.directory("tune");
-        try (SshEnvironment ssh = SshProvider.create(hosts, nodes, create(defaultTimeouts()), directory, line -> {})) {
+        try (SshEnvironment ssh = SshProvider.create(hosts, nodes(), create(defaultTimeouts()), directory, line -> {})) {
             SshEnvironment.Latencies speed = ssh.measure();
             return new Conditions(
                     system,
-                    nodes,
-                    speed.roundTrip(),
+                    Topology.uniform(nodes(), speed.roundTrip()),
                     speed.jitter(),
                     0,
                     Duration.ZERO,
+                    false,
                     settings,
                     program,
-                    Optional.of(new Machines(hosts.subList(0, nodes), speed.sync())),
+                    Optional.of(new Machines(hosts.subList(0, nodes()), speed.sync())),
                     plugins);
         } finally {
             DirectoryTree.remove(directory);
         }
     }
 
-    /** Returns whether the system comes from a plugin. Such a system has no simulation model. */
-    public boolean isPlugin() {
-        return isPlugin(system);
+    /** Returns the timeout models of all systems that have one, by name. */
+    public static Map<String, TimeoutModel> tunableSystems(Plugins plugins) {
+        Map<String, TimeoutModel> models = new TreeMap<>();
+        for (DatabaseProvider provider : plugins.systems()) {
+            if (provider instanceof Tunable tunable) {
+                models.put(provider.name(), tunable.timeoutModel());
+            }
+        }
+        return models;
     }
 
-    private static boolean isPlugin(String system) {
-        return !system.equals("etcd") && !system.equals("ratis");
+    /** Returns whether the system is a user's own without a {@link TimeoutModel}, so that it cannot be simulated. */
+    public boolean isPlugin() {
+        return !(plugins.system(system) instanceof Tunable);
+    }
+
+    /**
+     * Returns the system's timeout model.
+     *
+     * @throws IllegalArgumentException if it {@linkplain #isPlugin has none}
+     */
+    public TimeoutModel timeouts() {
+        if (plugins.system(system) instanceof Tunable tunable) {
+            return tunable.timeoutModel();
+        }
+        throw new IllegalArgumentException(system + " does not implement Tunable; use --set or --try to measure it");
+    }
+
+    /** Formats timeouts in the system's own terms. */
+    public String describe(Timeouts timeouts) {
+        return timeouts().describe(timeouts);
+    }
+
+    public int nodes() {
+        return topology.nodes();
+    }
+
+    /** Returns the round-trip time of the slowest link. */
+    public Duration roundTrip() {
+        return topology.longestRoundTrip();
+    }
+
+    /** Returns the leader stalls that fsync spikes cause: none if the system syncs in the background. */
+    public StallProfile stallsOf(List<Spike> spikes) {
+        return StallProfile.ofSpikes(timeouts().timer() == TimeoutModel.Timer.TICKING ? spikes : List.of());
+    }
+
+    /** Returns a copy in which leader stalls are injected by blocking fsyncs. */
+    public Conditions withFsyncStalls() {
+        return new Conditions(system, topology, jitter, loss, diskDelay, true, settings, program, machines, plugins);
     }
 
     /** Returns a copy with one more setting. */
     public Conditions with(String name, String value) {
         Map<String, String> merged = new HashMap<>(settings);
         merged.put(name, value);
-        return new Conditions(system, nodes, roundTrip, jitter, loss, diskDelay, merged, program, machines, plugins);
+        return new Conditions(
+                system, topology, jitter, loss, diskDelay, fsyncStalls, merged, program, machines, plugins);
     }
 
     /** Describes where the nodes run: {@code this machine}, or a comma-separated list of SSH hosts. */
     public String location() {
-        return machines.map(isPlugin -> String.join(", ", isPlugin.hosts)).orElse("this machine");
+        return machines.map(remote -> String.join(", ", remote.hosts)).orElse("this machine");
     }
 
     /** Returns the fsync latency that simulations assume until the latency has been fitted to measured failovers. */
@@ -163,19 +208,16 @@ public record Conditions(
      */
     public String describeRequest() {
         return machines.isEmpty()
-                ? "Conditions[system=%s, nodes=%s, roundTrip=%s, jitter=%s, loss=%s, diskDelay=%s, settings=%s, program=%s, machines=%s]"
-                        .formatted(system, nodes, roundTrip, jitter, loss, diskDelay, settings, program, machines)
+                ? List.of(system, topology, jitter, loss, diskDelay, fsyncStalls, settings, program)
+                        .toString()
                 : List.of(system, location(), settings, program).toString();
     }
 
-    /**
-     * Returns the system's default heartbeat interval and election timeout. For Ratis, the heartbeat interval is half
-     * of its minimum election timeout of 150 ms.
-     */
+    /** Returns the system's default timeouts. Without a model, returns typical ones, which only pace measurements. */
     public Timeouts defaultTimeouts() {
-        return system.equals("etcd")
-                ? new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1))
-                : new Timeouts(Duration.ofMillis(75), Duration.ofMillis(300));
+        return isPlugin()
+                ? new Timeouts(Duration.ofMillis(75), Duration.ofMillis(300))
+                : timeouts().defaults();
     }
 
     /**
@@ -196,26 +238,13 @@ public record Conditions(
      */
     public Database create(Map<String, String> timeouts) {
         Map<String, String> all = new HashMap<>(timeouts);
-        if (system.equals("ratis")) {
-            // Read through the Raft log. Linearizable reads in Ratis 3.3.0 can be stale with any timeouts, so every
-            // setting would fail the consistency check.
-            all.put("read", "logged");
-            // By default, a leader that steps down cannot campaign for ten seconds, which delays the next failover.
-            all.put("step-down-wait", timeouts.getOrDefault("election-timeout", "0s"));
-        }
         all.putAll(settings);
         return plugins.system(system).create(SystemOptions.local(all, program));
     }
 
     /** Creates the system with these timeouts and pre-vote; a plugin system keeps its own timeouts. */
     Database create(Timeouts timeouts) {
-        if (isPlugin()) {
-            return create(Map.of());
-        }
-        return create(Map.of(
-                "heartbeat", timeouts.heartbeat().toMillis() + "ms",
-                "election-timeout", timeouts.election().toMillis() + "ms",
-                "pre-vote", "on"));
+        return create(isPlugin() ? Map.of() : timeouts().settings(timeouts));
     }
 
     /**
@@ -225,11 +254,11 @@ public record Conditions(
     Conditions supportedLocally() {
         return new Conditions(
                 system,
-                nodes,
-                roundTrip,
+                topology,
                 jitter,
                 loss > 0 && Packets.CAN_BE_LOST ? loss : 0,
                 !diskDelay.isZero() && Disks.CAN_BE_SLOWED ? diskDelay : Duration.ZERO,
+                fsyncStalls && machines.isEmpty() && Disks.CAN_BE_SLOWED,
                 settings,
                 program,
                 machines,
@@ -238,12 +267,13 @@ public record Conditions(
 
     /** Returns a copy with another disk delay. */
     Conditions withDiskDelay(Duration delay) {
-        return new Conditions(system, nodes, roundTrip, jitter, loss, delay, settings, program, machines, plugins);
+        return new Conditions(system, topology, jitter, loss, delay, fsyncStalls, settings, program, machines, plugins);
     }
 
-    /** Returns the default leader fault: pause for Ratis, whose JVM restarts slowly, otherwise kill. */
+    /** Returns the default leader fault: pause if followers sleep, because a candidate then waits for an unresponsive
+     * node but not for a dead one; otherwise kill. */
     public Way defaultLeaderFault() {
-        return system.equals("ratis") ? Way.PAUSE : Way.KILL;
+        return !isPlugin() && timeouts().timer() == TimeoutModel.Timer.SLEEPING ? Way.PAUSE : Way.KILL;
     }
 
     /** Returns whether packet loss is only simulated, because this machine cannot inject it. */
@@ -256,8 +286,8 @@ public record Conditions(
         return !supportedLocally().diskDelay.equals(diskDelay);
     }
 
-    /** Returns the delay for each direction of each peer link. */
-    LinkImpairment.Delay delay() {
+    /** Returns the delay for each direction of a peer link with the given round trip. */
+    LinkImpairment.Delay delay(Duration roundTrip) {
         Duration half = jitter.dividedBy(2);
         return new LinkImpairment.Delay(roundTrip.dividedBy(2).plus(half), half, 0);
     }
@@ -269,16 +299,20 @@ public record Conditions(
      * @throws IllegalArgumentException if the system rejects the timeouts
      */
     ClusterModel model(Timeouts timeouts, Duration disk) {
-        ClusterModel model = system.equals("etcd")
-                ? ClusterModel.etcd(nodes, timeouts.heartbeat(), timeouts.election())
-                : ClusterModel.ratis(nodes, timeouts.heartbeat(), timeouts.election());
-        return model.withNetwork(Network.uniform(oneWay()))
+        ClusterModel model = timeouts().timer() == TimeoutModel.Timer.TICKING
+                ? ClusterModel.etcd(nodes(), timeouts.heartbeat(), timeouts.election())
+                : ClusterModel.ratis(nodes(), timeouts.heartbeat(), timeouts.election());
+        return topology.applyTo(model, this::oneWay)
                 .withLoss(loss)
                 .withDisk(Delay.atLeast(Duration.ZERO, disk.plus(diskDelay)));
     }
 
-    /** Returns the one-way latency without packet loss. */
+    /** Returns the one-way latency of the slowest link, without packet loss. */
     Delay oneWay() {
+        return oneWay(roundTrip());
+    }
+
+    private Delay oneWay(Duration roundTrip) {
         return Delay.atLeast(roundTrip.dividedBy(2).plus(LOOPBACK), jitter.dividedBy(2));
     }
 

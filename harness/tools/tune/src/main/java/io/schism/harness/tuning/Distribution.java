@@ -1,5 +1,6 @@
 package io.schism.harness.tuning;
 
+import io.schism.harness.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;

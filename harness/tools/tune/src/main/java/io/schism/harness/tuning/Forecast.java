@@ -4,6 +4,7 @@ import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.LeaderPauses;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import java.time.Duration;
 
 /**
@@ -27,7 +28,10 @@ public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duratio
      * @throws IllegalArgumentException if the system rejects the timeouts
      */
     public static Forecast of(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {
-        ClusterModel model = conditions.model(timeouts, disk);
+        return of(conditions.model(timeouts, disk), timeouts, way, seed);
+    }
+
+    static Forecast of(ClusterModel model, Timeouts timeouts, Way way, long seed) {
         Outages outages = Outages.simulate(model, way, FAILOVERS, seed);
         return new Forecast(
                 timeouts,

@@ -1,11 +1,16 @@
 package io.schism.harness.tuning;
 
-import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The simulated results of all candidate settings (pairs of heartbeat interval and election timeout) under the same
@@ -24,18 +29,21 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * Returns the settings to simulate: the system's default, and election timeouts that range from four round-trip
-     * times to well above the minimum that the network latency and the leader pause require.
+     * Returns the settings to simulate: the current one, the system's default, and election timeouts from well below
+     * to well above the minimum that the network latency and the leader pause require.
      */
-    static List<Timeouts> candidates(Conditions conditions, Duration pause) {
+    static List<Timeouts> candidates(Conditions conditions, Duration pause, Timeouts current) {
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
-        boolean ratis = conditions.system().equals("ratis");
-        // A Ratis follower waits at least two heartbeat intervals, so tolerating a pause needs a long interval.
-        Duration pauseBound = pause.multipliedBy(ratis ? 4 : 3);
-        Duration upperBound = max(Duration.ofMillis(600), max(roundTrip.multipliedBy(10), pauseBound));
-        int[] percents = ratis ? new int[] {10, 20, 30, 40} : new int[] {5, 10, 20};
-        List<Timeouts> candidates = new ArrayList<>();
-        for (Duration election : elections(max(roundTrip.multipliedBy(4), Duration.ofMillis(50)), upperBound)) {
+        // A sleeping follower waits at least two heartbeat intervals, so tolerating a pause needs a long interval.
+        boolean sleeping = conditions.timeouts().timer() == TimeoutModel.Timer.SLEEPING;
+        Duration upperBound =
+                max(Duration.ofMillis(600), max(roundTrip.multipliedBy(10), pause.multipliedBy(sleeping ? 4 : 3)));
+        Duration lowerBound = max(
+                max(roundTrip.multipliedBy(4), Duration.ofMillis(50)),
+                Collections.min(List.of(pause, current.election())).dividedBy(3));
+        int[] percents = sleeping ? new int[] {10, 20, 30, 40} : new int[] {5, 10, 20};
+        Set<Timeouts> candidates = new LinkedHashSet<>();
+        for (Duration election : elections(lowerBound, upperBound)) {
             for (int percent : percents) {
                 Duration heartbeat = Duration.ofMillis(election.toMillis() * percent / 100);
                 if (heartbeat.compareTo(MIN_HEARTBEAT) >= 0) {
@@ -43,24 +51,8 @@ public record Grid(List<Forecast> settings) {
                 }
             }
         }
-        if (!candidates.contains(conditions.defaultTimeouts())) {
-            candidates.add(conditions.defaultTimeouts());
-        }
-        return candidates;
-    }
-
-    /**
-     * Checks whether the leader pause is too long for every candidate setting. If so, returns the longest pause that a
-     * candidate tolerates with a 10% margin; otherwise empty. Simulates only the maximum election timeout, and only if
-     * the pause is long enough to make that timeout a candidate.
-     */
-    public static Optional<Duration> exceededPauseLimit(Conditions conditions, Duration pause, Way way, long seed) {
-        return candidates(conditions, pause).stream()
-                .filter(each -> each.election().equals(MAX_ELECTION_TIMEOUT))
-                .map(each -> Forecast.of(conditions, each, way, conditions.sync(), seed))
-                .map(each -> each.toleratedPause().multipliedBy(10).dividedBy(11))
-                .max(Comparator.naturalOrder())
-                .filter(limit -> pause.compareTo(limit) > 0);
+        candidates.addAll(List.of(conditions.defaultTimeouts(), current));
+        return List.copyOf(candidates);
     }
 
     private static List<Duration> elections(Duration lowerBound, Duration upperBound) {
@@ -93,9 +85,9 @@ public record Grid(List<Forecast> settings) {
                         .thenComparing(Forecast::toleratedPause)));
     }
 
-    /** Returns the {@link #best} setting for a pause 10% longer, as a margin for simulation error and real variance. */
-    public Optional<Forecast> recommended(Duration pause) {
-        return best(pause.multipliedBy(11).dividedBy(10));
+    /** Returns the settings that meet a condition. */
+    public Grid filter(Predicate<Forecast> condition) {
+        return new Grid(settings.stream().filter(condition).toList());
     }
 
     /** Returns the forecast for a setting; empty if it was not simulated. */
@@ -111,15 +103,6 @@ public record Grid(List<Forecast> settings) {
      */
     public Optional<Forecast> safer(Forecast baseline) {
         return best(baseline.toleratedPause().multipliedBy(5).dividedBy(4));
-    }
-
-    /**
-     * Returns the best setting that tolerates leader pauses half as long as the baseline does, if it fails over faster
-     * than the baseline.
-     */
-    public Optional<Forecast> faster(Forecast baseline) {
-        return best(baseline.toleratedPause().dividedBy(2))
-                .filter(each -> each.median().compareTo(baseline.median()) < 0);
     }
 
     /** Returns the Pareto front of failover time and tolerated pause, fastest first. */

@@ -2,6 +2,7 @@ package io.schism.harness.tuning;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;

@@ -72,15 +72,7 @@ final class LogFiles {
      * @throws IOException if the file cannot be read to its end or has an unsupported format
      */
     static void read(Path file, ObjLongConsumer<String> consumer) throws IOException {
-        try (InputStream bytes = new BufferedInputStream(new FileInputStream(file.toFile())) {
-                    // GZIPInputStream skips the next gzip member of `cat *.gz` if the pipe happens to be empty, so
-                    // always report available data.
-                    @Override
-                    public synchronized int available() {
-                        return 1;
-                    }
-                };
-                Reader text = new InputStreamReader(decompressed(bytes), StandardCharsets.UTF_8)) {
+        try (Reader text = new InputStreamReader(open(file), StandardCharsets.UTF_8)) {
             StringBuilder line = new StringBuilder();
             char[] buffer = new char[8192];
             long number = 0;
@@ -97,6 +89,24 @@ final class LogFiles {
             consumer.accept(line.toString(), ++number);
         } catch (MalformedHistoryException tooLarge) {
             throw new IOException(tooLarge.getMessage(), tooLarge);
+        }
+    }
+
+    /** Opens a file or pipe, and decompresses it if it is in gzip format. */
+    static InputStream open(Path file) throws IOException {
+        InputStream bytes = new BufferedInputStream(new FileInputStream(file.toFile())) {
+            // GZIPInputStream skips the next gzip member of `cat *.gz` if the pipe happens to be empty, so always
+            // report available data.
+            @Override
+            public synchronized int available() {
+                return 1;
+            }
+        };
+        try {
+            return decompressed(bytes);
+        } catch (IOException e) {
+            bytes.close();
+            throw e;
         }
     }
 

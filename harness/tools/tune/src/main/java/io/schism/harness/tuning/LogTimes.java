@@ -1,7 +1,6 @@
 package io.schism.harness.tuning;
 
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -11,11 +10,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the timestamps and durations in logs of etcd and Apache Ratis. */
+/** Parses the timestamps of common log formats. */
 final class LogTimes {
-    /** Separates a JSON key from its string value. A log collector may have escaped the quotes. */
-    static final String JSON_VALUE = "\\\\*\"\\s*:\\s*\\\\*\"";
-
     private static final List<String> MONTHS =
             List.of("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec");
 
@@ -27,10 +23,6 @@ final class LogTimes {
             Pattern.compile("(?:(?<year>\\d{4}|\\d\\d)[-/](?<month>\\d\\d)[-/](?<day>\\d\\d)[T ]"
                     + "|(?<monthName>" + String.join("|", MONTHS) + ") +(?<syslogDay>\\d\\d?) )?"
                     + "(?<time>\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d{1,9})?)(?<offset>[+-]\\d\\d:?\\d\\d)?");
-
-    private static final String DURATION_PART = "(\\d{1,18}(?:[.,]\\d+)?)(h|ms|m|s|µs|us|ns)";
-    private static final Pattern PART = Pattern.compile(DURATION_PART);
-    private static final Pattern DURATION = Pattern.compile("(?:" + DURATION_PART + "){1,3}");
 
     private LogTimes() {}
 
@@ -72,30 +64,5 @@ final class LogTimes {
                         DEFAULT_YEAR,
                         MONTHS.indexOf(found.group("monthName")) + 1,
                         Integer.parseInt(found.group("syslogDay")));
-    }
-
-    /** Parses a duration in Go's format, such as {@code 1m2.5s}. Also accepts the decimal comma of some JVM locales. */
-    static Optional<Duration> duration(String text) {
-        if (!DURATION.matcher(text).matches()) {
-            return Optional.empty();
-        }
-        double nanos = 0;
-        Matcher part = PART.matcher(text);
-        while (part.find()) {
-            double unit =
-                    switch (part.group(2)) {
-                        case "h" -> 3600e9;
-                        case "m" -> 60e9;
-                        case "s" -> 1e9;
-                        case "ms" -> 1e6;
-                        case "ns" -> 1;
-                        default -> 1e3;
-                    };
-            nanos += Double.parseDouble(part.group(1).replace(',', '.')) * unit;
-        }
-        // A duration of more than a year indicates a corrupt line, and would overflow later arithmetic.
-        return nanos > Duration.ofDays(365).toNanos()
-                ? Optional.empty()
-                : Optional.of(Duration.ofNanos(Math.round(nanos)));
     }
 }

@@ -9,6 +9,7 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.store.RoleLog;
@@ -63,7 +64,7 @@ public record Measurement(
     public record Consistency(Verdict verdict, String reason, int operations) {
         private static final Consistency NONE = new Consistency(Verdict.UNKNOWN, "nothing was recorded", 0);
 
-        private static Consistency read(Path file) {
+        static Consistency read(Path file) {
             try {
                 if (!Files.exists(file)) {
                     return NONE;
@@ -156,7 +157,7 @@ public record Measurement(
     /** Reads a measurement, possibly an interrupted one, from a cluster's directory. */
     static Measurement read(Timeouts timeouts, Path directory) {
         TrialLog log = TrialLog.read(directory);
-        List<RoleChange> roles = RoleLog.read(directory.resolve("roles.jsonl"));
+        List<RoleChange> roles = RoleLog.read(directory.resolve(RealCluster.ROLES));
         List<Failover> lost = new ArrayList<>();
         int pauses = 0;
         int elections = 0;

@@ -18,6 +18,8 @@ import io.schism.harness.system.NodeRequirements;
 import io.schism.harness.system.PinnedSessionFactory;
 import io.schism.harness.system.Readiness;
 import io.schism.harness.system.SystemWorkloads;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Control;
@@ -27,6 +29,8 @@ import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
+import io.schism.results.RoleChange;
+import io.schism.results.store.RoleLog;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Replica;
@@ -34,22 +38,39 @@ import io.schism.workloads.client.Replica.NodeStatus;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLConnection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A running cluster under the requested conditions, with continuous writes through every node. Not thread-safe. */
 final class RealCluster implements AutoCloseable {
     /** The name of the client history file in the cluster's directory. */
     static final String HISTORY = "history.jsonl";
+
+    /** The name of the file of role changes. */
+    static final String ROLES = "roles.jsonl";
+
+    private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(20);
+    /** The fsync delay of a stall, which ends long before that. */
+    private static final Duration UNTIL_HEALED = Duration.ofHours(1);
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
@@ -73,6 +94,9 @@ final class RealCluster implements AutoCloseable {
     private final Probes probes;
     private final RoleWatch roles;
     private final boolean plugin;
+    private final boolean servesMetrics;
+    private final boolean fsyncStalls;
+    private final Path directory;
 
     /** The leader and its term; the term is 0 if the system does not report it. */
     record Leader(Node node, long term) {}
@@ -91,13 +115,17 @@ final class RealCluster implements AutoCloseable {
         // Wait this long before a cluster counts as stable: connections between followers may recover last, and their
         // state cannot be queried.
         settleTime = Duration.ofMillis(200).plus(timeouts.heartbeat()).plus(roundTrip.multipliedBy(2));
-        // An etcd follower resets its timer on each heartbeat. A Ratis follower checks for heartbeats only when its
-        // timer expires.
-        cycle = conditions.system().equals("ratis") ? timeouts.election() : timeouts.heartbeat();
+        // A ticking follower resets its timer on each heartbeat. A sleeping one checks for heartbeats only on waking.
+        boolean sleeping = !conditions.isPlugin() && conditions.timeouts().timer() == TimeoutModel.Timer.SLEEPING;
+        cycle = sleeping ? timeouts.election() : timeouts.heartbeat();
+        servesMetrics =
+                !conditions.isPlugin() && conditions.timeouts().metrics().isPresent();
+        this.directory = directory;
         deadline = CALL_TIMEOUT.plus(roundTrip.multipliedBy(4));
         plugin = conditions.isPlugin();
         system = conditions.create(timeouts);
         Conditions localConditions = conditions.supportedLocally();
+        fsyncStalls = localConditions.fsyncStalls();
         environment = environment(localConditions, system, directory);
         try {
             environment.prepare(Set.of(Control.LINKS));
@@ -108,9 +136,16 @@ final class RealCluster implements AutoCloseable {
                 throw new EnvironmentException(
                         "tune cannot identify the leader; implement roles() or LeaderQuery for " + system.name());
             }
-            LinkImpairment delay = conditions.delay();
             if (!roundTrip.isZero() && conditions.machines().isEmpty()) {
-                environment.network().impair(delay, links(environment.nodes()));
+                List<Node> nodes = environment.nodes();
+                links(nodes).stream()
+                        .collect(Collectors.groupingBy(link ->
+                                conditions.topology().roundTrip(nodes.indexOf(link.from()), nodes.indexOf(link.to()))))
+                        .forEach((time, links) -> {
+                            if (!time.plus(conditions.jitter()).isZero()) {
+                                environment.network().impair(conditions.delay(time), links);
+                            }
+                        });
             }
             if (!localConditions.diskDelay().isZero()) {
                 DiskControl disks = environment.disks().orElseThrow();
@@ -133,7 +168,7 @@ final class RealCluster implements AutoCloseable {
             Duration probeTimeout = Duration.ofMillis(250).plus(roundTrip.multipliedBy(4));
             probes = new Probes(
                     clients(conditions, probeTimeout), environment, probeTimeout, Duration.ofNanos(gap), history);
-            roles = RoleWatch.start(system, environment, this::now, directory.resolve("roles.jsonl"));
+            roles = RoleWatch.start(system, environment, this::now, directory.resolve(ROLES));
         } catch (IOException | RuntimeException e) {
             boolean interrupted = Thread.interrupted(); // close() waits, which an interrupted thread cannot
             environment.close();
@@ -163,7 +198,7 @@ final class RealCluster implements AutoCloseable {
         }
         LocalLayout layout = LocalLayout.of(localConditions.nodes(), directory)
                 .withPeerPorts(NodeRequirements.of(system).tcpPeerPorts());
-        return localConditions.diskDelay().isZero()
+        return localConditions.diskDelay().isZero() && !localConditions.fsyncStalls()
                 ? LocalEnvironment.create(layout)
                 : LocalEnvironment.create(
                         layout, Optional.empty(), Optional.of(NodeDisks.create(layout.nodes(), directory, false)));
@@ -212,9 +247,63 @@ final class RealCluster implements AutoCloseable {
         return probes.firstSuccess() - origin;
     }
 
-    /** Pauses the leader for the given time. */
+    /** Blocks the node's fsyncs. The result unblocks them, and returns whether any was blocked. */
+    BooleanSupplier blockSyncs(Node node) {
+        DiskControl.ActiveDiskImpairment stall =
+                environment.disks().orElseThrow().impair(node, new DiskImpairment.SlowSync(UNTIL_HEALED));
+        return () -> {
+            try (stall) {
+                return stall.affected() > 0;
+            }
+        };
+    }
+
+    /** Returns the node that most recently logged that it is the leader. Does not wait for a stalled node. */
+    Optional<Node> lastElected() {
+        return RoleLog.read(directory.resolve(ROLES)).stream()
+                .filter(change -> change.role() == RoleChange.Role.LEADER)
+                .max(Comparator.comparingLong(RoleChange::term))
+                .map(change -> new Node(change.node()));
+    }
+
+    /** Saves each node's metrics, if the system has any, as {@code metrics/NODE-LABEL.prom}. */
+    void saveMetrics(String label) {
+        for (Node node : servesMetrics ? nodes() : List.<Node>of()) {
+            InetSocketAddress address = environment.clientAddress(node);
+            Path file = directory.resolve("metrics").resolve(node.name() + "-" + label + ".prom");
+            try {
+                URLConnection scrape = new URI(
+                                "http", null, address.getHostString(), address.getPort(), "/metrics", null, null)
+                        .toURL()
+                        .openConnection(Proxy.NO_PROXY);
+                scrape.setConnectTimeout((int) SCRAPE_TIMEOUT.toMillis());
+                scrape.setReadTimeout((int) SCRAPE_TIMEOUT.toMillis());
+                try (InputStream page = scrape.getInputStream()) {
+                    Files.createDirectories(directory.resolve("metrics"));
+                    Files.copy(page, file);
+                }
+            } catch (IOException | URISyntaxException unavailable) {
+                return; // as with TLS; the measurement does not depend on the metrics
+            }
+        }
+    }
+
+    /** Stalls the leader for the given time, by blocking its fsyncs if the conditions ask for that. */
     void pause(Node leader, Duration time) {
         long from = System.nanoTime();
+        if (fsyncStalls) {
+            BooleanSupplier heal = blockSyncs(leader);
+            boolean blocked;
+            try {
+                sleep(time.minusNanos(System.nanoTime() - from));
+            } finally {
+                blocked = heal.getAsBoolean();
+            }
+            if (!blocked) {
+                throw new EnvironmentException("the leader did not sync while its disk was stalled");
+            }
+            return;
+        }
         environment.processes().pause(leader);
         try {
             sleep(time.minusNanos(System.nanoTime() - from));

@@ -1,76 +1,55 @@
 package io.schism.harness.tuning;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of {@link Tuning}. Immutable.
+ * Simulated {@link Advice} and the measurements, if any, that test it on a real cluster. Immutable.
  *
- * @param conditions the network and disk conditions
- * @param pause the longest leader pause that must not cause an election
- * @param disk the mean disk latency fitted to the measured recovery time
- * @param grid all simulated settings
- * @param chosen the forecast of the recommended setting; empty if no setting qualifies
- * @param measured the measurements in order; the first was used to calibrate the simulation
+ * @param advisor the source of the advice, for further forecasts under the same conditions
+ * @param measured the measurements in order; the first calibrated the simulation. Empty if nothing was measured.
  * @param rules the evaluated rules of thumb
  */
 public record Recommendation(
-        Conditions conditions,
-        Duration pause,
-        Duration disk,
-        Grid grid,
-        Optional<Forecast> chosen,
-        List<Measurement> measured,
-        List<RuleOfThumb> rules) {
+        Conditions conditions, Advisor advisor, Advice advice, List<Measurement> measured, List<RuleOfThumb> rules) {
     public Recommendation {
         measured = List.copyOf(measured);
         rules = List.copyOf(rules);
     }
 
-    /**
-     * Returns the measurement of the recommended setting, ignoring the first measurement, which calibrated the
-     * simulation.
-     */
-    public Optional<Measurement> confirmation() {
-        return chosen.flatMap(setting -> measured.stream()
-                .skip(1)
-                .filter(each -> each.timeouts().equals(setting.timeouts()) && !each.isEmpty())
-                .findFirst());
+    /** Returns advice from the simulator alone. */
+    public static Recommendation simulated(Conditions conditions, Advisor advisor) {
+        return new Recommendation(conditions, advisor, advisor.advise(), List.of(), List.of());
     }
 
-    /** Returns the measurement of the default setting; empty if it has too few failovers. */
-    public Optional<Measurement> defaultMeasurement() {
+    /** Returns the latest measurement of a setting that has any failover. */
+    public Optional<Measurement> measurement(Timeouts timeouts) {
         return measured.stream()
-                .filter(each -> each.timeouts().equals(conditions.defaultTimeouts())
-                        && each.lost().size() >= Check.MIN_FAILOVERS)
+                .filter(each -> each.timeouts().equals(timeouts) && !each.isEmpty())
                 .reduce((first, last) -> last);
     }
 
-    /**
-     * Returns the measurement of a setting that fails over faster than the recommended one but tolerates only shorter
-     * leader pauses; empty if too few failovers were measured.
-     */
-    public Optional<Measurement> fasterAlternative() {
-        return chosen.flatMap(setting -> measured.stream()
-                .skip(1)
-                .filter(each -> !each.timeouts().equals(setting.timeouts())
-                        && !each.timeouts().equals(conditions.defaultTimeouts())
-                        && each.lost().size() >= Check.MIN_FAILOVERS)
-                .reduce((first, last) -> last));
+    /** Returns the measurement of the recommended setting. */
+    public Optional<Measurement> confirmation() {
+        return measurement(advice.proposed().timeouts());
     }
 
     /**
-     * Returns valid if measurements confirm the recommended setting; invalid if no setting tolerates the pause or the
-     * recommended one violated consistency; otherwise unknown.
+     * Returns invalid if no timeout helps, or if the recommended setting violated consistency. Otherwise returns valid,
+     * unless measurements were made and do not confirm the recommended setting.
      */
     public Verdict verdict() {
-        if (chosen.isEmpty()
+        if (advice.decision() == Advice.Decision.FIX_STALLS
                 || confirmation().filter(Measurement::violatesConsistency).isPresent()) {
             return Verdict.INVALID;
         }
-        return confirmation().filter(Recommendation::confirms).isPresent() ? Verdict.VALID : Verdict.UNKNOWN;
+        return measured.isEmpty()
+                        || confirmation().filter(Recommendation::confirms).isPresent()
+                ? Verdict.VALID
+                : Verdict.UNKNOWN;
     }
 
     /** Returns whether a measurement finished with enough failovers, no election after a pause, and a valid history. */
@@ -79,5 +58,25 @@ public record Recommendation(
                 && measured.lost().size() >= Check.MIN_FAILOVERS
                 && measured.pausesWithElection() == 0
                 && measured.consistency().verdict() == Verdict.VALID;
+    }
+
+    /**
+     * Returns whether the confidence intervals of the median failover times are disjoint, with the candidate's below,
+     * and the candidate is no slower at p90.
+     */
+    static boolean isSignificantlyFaster(Measurement candidate, Measurement baseline) {
+        if (candidate.isEmpty() || baseline.isEmpty()) {
+            return false;
+        }
+        Optional<Duration> atMost = candidate.outages().interval(50).high();
+        Optional<Duration> atLeast = baseline.outages().interval(50).low();
+        return atMost.isPresent()
+                && atLeast.isPresent()
+                && atMost.get().compareTo(atLeast.get()) < 0
+                && candidate
+                                .outages()
+                                .percentile(90)
+                                .compareTo(baseline.outages().percentile(90))
+                        <= 0;
     }
 }

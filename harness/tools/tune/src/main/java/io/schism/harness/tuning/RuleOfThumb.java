@@ -1,6 +1,7 @@
 package io.schism.harness.tuning;
 
 import io.schism.harness.simulation.Delay;
+import io.schism.harness.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

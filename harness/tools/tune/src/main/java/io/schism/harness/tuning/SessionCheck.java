@@ -2,6 +2,7 @@ package io.schism.harness.tuning;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.Check.Result;
 import io.schism.harness.tuning.KeepAliveClients.Disruption;
 import io.schism.harness.tuning.KeepAliveClients.Expirations;
@@ -21,7 +22,8 @@ import java.util.Locale;
 public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration session, Duration pause) {
     public SessionCheck {
         if (!conditions.system().equals("etcd")) {
-            throw new IllegalArgumentException("session-timeout needs --system etcd: Apache Ratis has no leases");
+            throw new IllegalArgumentException(
+                    "session-timeout needs --system etcd, whose leases it models; omit it for " + conditions.system());
         }
     }
 

@@ -4,6 +4,9 @@ import io.schism.checkers.Formats;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
+import io.schism.harness.tuning.Advice.Decision;
+import io.schism.harness.tuning.Advice.Reason;
 import io.schism.harness.tuning.Measurement.Event;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +17,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds the heartbeat interval and election timeout with the lowest failover time that tolerate a leader pause:
- * calibrates the simulator on a real cluster, simulates all candidates, and confirms the best on a real cluster. Not
- * thread-safe. An interrupt stops the cluster, and the next search in the same directory resumes.
+ * Tests the {@link Advisor}'s decision on a real cluster: measures the current setting, calibrates the simulator with
+ * it, decides, and measures the proposed setting, if any. Not thread-safe.
+ * An interrupt stops the cluster, and the next search in the same directory resumes.
  */
 public final class Tuning {
     private static final int MAX_FAILOVERS = 40;
@@ -24,7 +27,7 @@ public final class Tuning {
     private static final Duration MAX_DISK_LATENCY = Duration.ofMillis(100);
 
     private final Conditions conditions;
-    private final Duration pause;
+    private final Goals goals;
     private final Way way;
     private final Path outputDirectory;
     private final long seed;
@@ -36,20 +39,19 @@ public final class Tuning {
     /**
      * Creates a search and starts its time budget.
      *
-     * @param pause the longest leader pause that must not cause an election
      * @param outputDirectory the directory for node logs; results of an interrupted search in it are reused
      * @param progress receives progress messages
      */
     public Tuning(
             Conditions conditions,
-            Duration pause,
+            Goals goals,
             Way way,
             Duration budget,
             Path outputDirectory,
             long seed,
             Consumer<String> progress) {
         this.conditions = conditions;
-        this.pause = pause;
+        this.goals = goals;
         this.way = way;
         this.outputDirectory = outputDirectory;
         this.seed = seed;
@@ -65,7 +67,13 @@ public final class Tuning {
      */
     public Recommendation run() {
         Timeouts first = first();
-        Measurement calibration = measure("calibrating with", first, pause, 0.3);
+        // Decide once without calibration, to learn which stall to inject and whether a second setting needs time.
+        Advice expected = new Advisor(conditions, goals, way, conditions.sync(), seed).advise();
+        if (expected.decision() == Decision.FIX_STALLS) {
+            return Recommendation.simulated(conditions, new Advisor(conditions, goals, way, conditions.sync(), seed));
+        }
+        Duration stall = expected.reason() == Reason.RARE_ELECTIONS ? Duration.ZERO : expected.stall();
+        Measurement calibration = measure("measuring", first, stall, expected.decision() == Decision.KEEP ? 0.8 : 0.4);
         if (calibration.isEmpty()) {
             throw new EnvironmentException("no failover could be measured at " + first + ": "
                     + calibration.problem().orElse("the time ran out; increase --budget"));
@@ -74,64 +82,67 @@ public final class Tuning {
             progress.accept("measured only " + calibration.lost().size() + " of the required " + Check.MIN_FAILOVERS
                     + " failovers, so the simulation is poorly calibrated; increase --budget");
         }
-        Duration disk =
-                calibration.recovery().map(recovery -> disk(first, recovery)).orElse(conditions.sync());
-        List<Timeouts> candidates = Grid.candidates(conditions, pause);
-        progress.accept("simulating " + Formats.count(candidates.size(), "setting") + timeLeftSuffix());
-        Grid grid = new Grid(candidates.parallelStream()
-                .filter(each ->
-                        !(calibration.violatesConsistency() && each.equals(first))) // it violated linearizability
-                .flatMap(each -> simulateIfAccepted(each, disk).stream())
-                .toList());
-        Optional<Forecast> chosen = grid.recommended(pause).map(best -> confirm(best, grid));
-        List<RuleOfThumb> rules = chosen.map(best ->
-                        RuleOfThumb.evaluate(conditions, best, pause, timeouts -> simulate(timeouts, disk), seed))
-                .orElse(List.of());
-        return new Recommendation(conditions, pause, disk, grid, chosen, measured, rules);
+        Duration disk = calibration
+                .recovery()
+                .filter(recovery -> way != Way.TERMINATE)
+                .map(recovery -> disk(first, recovery))
+                .orElse(conditions.sync());
+        progress.accept("simulating other settings" + timeLeftSuffix());
+        // The fitted disk latency already includes any injected disk delay.
+        Conditions rest = conditions.diskIsSimulated() ? conditions : conditions.withDiskDelay(Duration.ZERO);
+        Advisor advisor = new Advisor(rest, goals, way, disk, seed);
+        Advice advice = advisor.advise();
+        if (advice.decision() == Decision.CHANGE) {
+            advice = confirm(advice, advisor, calibration);
+        }
+        List<RuleOfThumb> rules =
+                RuleOfThumb.evaluate(conditions, advice.proposed(), advice.stall(), advisor::simulate, seed);
+        return new Recommendation(conditions, advisor, advice, measured, rules);
     }
 
     /**
-     * Tests a setting on a real cluster and returns the setting to recommend. If a leader pause causes an election, for
-     * example because this machine is overloaded, or consistency is violated, falls back to settings that tolerate
-     * longer pauses.
+     * Tests the proposed setting on a real cluster. A faster setting is withdrawn unless it proves significantly
+     * faster. A safer one is replaced by a still safer one if a stall causes an election, for example because this
+     * machine is overloaded, or if consistency is violated.
      */
-    private Forecast confirm(Forecast best, Grid grid) {
-        Forecast chosen = best;
-        Measurement measurement = measure("confirming", chosen.timeouts(), pause, 0.55);
-        boolean passed = passed(measurement);
-        while (!passed && remaining().compareTo(budget.dividedBy(10)) > 0) {
-            Optional<Forecast> safer = grid.safer(chosen);
+    private Advice confirm(Advice advice, Advisor advisor, Measurement baseline) {
+        Forecast chosen = advice.proposed();
+        Measurement measurement = measure("confirming", chosen.timeouts(), advice.stall(), 0.7);
+        if (advice.reason() == Reason.FASTER_FAILOVER) {
+            return passed(measurement) && Recommendation.isSignificantlyFaster(measurement, baseline)
+                    ? advice
+                    : advisor.advice(
+                            Reason.GAIN_NOT_CONFIRMED,
+                            advice.current(),
+                            advice.current(),
+                            advice.stall(),
+                            advice.grid());
+        }
+        while (!passed(measurement) && remaining().compareTo(budget.dividedBy(10)) > 0) {
+            Optional<Forecast> safer =
+                    advice.grid().safer(chosen).filter(each -> each.p90().compareTo(goals.maxOutage()) <= 0);
             if (safer.isEmpty()) {
-                return chosen;
+                break;
             }
             chosen = safer.get();
             progress.accept((measurement.violatesConsistency()
                             ? "the cluster violated linearizability"
-                            : "a pause of " + Timeouts.format(pause) + " caused an election")
-                    + "; continuing with " + chosen.timeouts());
-            measurement = measure("confirming", chosen.timeouts(), pause, 0.6);
-            passed = passed(measurement);
+                            : "a stall of " + Timeouts.format(advice.stall()) + " caused an election")
+                    + "; continuing with " + conditions.describe(chosen.timeouts()));
+            measurement = measure("confirming", chosen.timeouts(), advice.stall(), 0.6);
         }
-        if (chosen.equals(best) && passed) {
-            Timeouts defaults = conditions.defaultTimeouts();
-            if (grid.at(defaults).filter(Forecast::works).isPresent()
-                    && measured.stream().noneMatch(each -> each.timeouts().equals(defaults))) {
-                measure("comparing with the default,", defaults, pause, 0.5);
-            }
-            grid.faster(chosen).ifPresent(each -> measure("comparing with", each.timeouts(), pause, 0.9));
-        }
-        return chosen;
+        return advisor.advice(advice.reason(), advice.current(), chosen, advice.stall(), advice.grid());
     }
 
     private static boolean passed(Measurement measurement) {
         return measurement.pausesWithElection() == 0 && !measurement.violatesConsistency();
     }
 
-    /** Returns the timeouts with which the simulation is calibrated: the defaults, or longer ones on a slow network. */
+    /** Returns the timeouts with which the simulation is calibrated: the current ones, unless they cannot work. */
     private Timeouts first() {
         Duration election = conditions.roundTrip().plus(conditions.jitter()).multipliedBy(10);
-        if (election.compareTo(conditions.defaultTimeouts().election()) <= 0) {
-            return conditions.defaultTimeouts();
+        if (election.compareTo(goals.current().election().multipliedBy(3)) <= 0) {
+            return goals.current();
         }
         return new Timeouts(Duration.ofMillis(election.toMillis() / 10), election);
     }
@@ -158,7 +169,7 @@ public final class Tuning {
             }
         }
         if (!measurement.isEmpty()) {
-            progress.accept(activity + " " + timeouts + ": "
+            progress.accept(activity + " " + conditions.describe(timeouts) + ": "
                     + Formats.count(measurement.lost().size(), "failover") + " already measured" + timeLeftSuffix());
         }
         if (finished || (!measurement.isEmpty() && time.compareTo(budget.dividedBy(20)) < 0)) {
@@ -166,10 +177,10 @@ public final class Tuning {
             return measurement;
         }
         if (remaining().compareTo(budget.dividedBy(20)) < 0) {
-            progress.accept("no time left for " + activity + " " + timeouts);
+            progress.accept("no time left for " + activity + " " + conditions.describe(timeouts));
             return Measurement.none(timeouts, Optional.of("no time was left"));
         }
-        progress.accept(activity + " " + timeouts + timeLeftSuffix());
+        progress.accept(activity + " " + conditions.describe(timeouts) + timeLeftSuffix());
         int before = measurement.lost().size();
         try (FailoverTrials cluster = new FailoverTrials(conditions, timeouts, directory, seed + measured.size())) {
             measurement = measurement.and(cluster.measure(way, pauses, MAX_FAILOVERS - before, time, lost -> {
@@ -197,24 +208,6 @@ public final class Tuning {
         return outputDirectory.resolve(
                 (measured.size() + 1) + "-" + timeouts.heartbeat().toMillis() + "-"
                         + timeouts.election().toMillis() + (part == 1 ? "" : "-" + part));
-    }
-
-    /**
-     * Simulates a setting with the disk latency fitted to the real cluster. That latency already includes any injected
-     * disk delay, so the delay is not added again.
-     */
-    private Forecast simulate(Timeouts timeouts, Duration disk) {
-        Conditions rest = conditions.diskIsSimulated() ? conditions : conditions.withDiskDelay(Duration.ZERO);
-        return Forecast.of(rest, timeouts, way, disk, seed);
-    }
-
-    /** Simulates a setting; empty if the system rejects it. */
-    private Optional<Forecast> simulateIfAccepted(Timeouts timeouts, Duration disk) {
-        try {
-            return Optional.of(simulate(timeouts, disk));
-        } catch (IllegalArgumentException rejection) {
-            return Optional.empty();
-        }
     }
 
     /** Finds by bisection the mean disk latency at which the simulated recovery time matches the measured one. */

@@ -3,8 +3,13 @@ package io.schism.harness.tuning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.timeouts.LogEvent.Stall.Kind;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.ClusterLogs.Cause;
 import io.schism.harness.tuning.ClusterLogs.Election;
+import io.schism.harness.tuning.ClusterLogs.Stall;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterLogsTest {
+    private static final Map<String, TimeoutModel> SYSTEMS = Conditions.tunableSystems(Plugins.installed());
+
     @TempDir
     Path directory;
 
@@ -69,7 +77,7 @@ class ClusterLogsTest {
             gzip.write(new byte[5 << 20]);
         }
 
-        assertThatThrownBy(() -> ClusterLogs.read(log))
+        assertThatThrownBy(() -> ClusterLogs.read(log, SYSTEMS))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(log.toString(), "more than 500 times its size");
     }
@@ -84,7 +92,7 @@ class ClusterLogsTest {
         }
 
         // When
-        ClusterLogs pauses = ClusterLogs.read(directory);
+        ClusterLogs pauses = ClusterLogs.read(directory, SYSTEMS);
 
         // Then
         assertThat(pauses.files()).isEqualTo(2);
@@ -95,7 +103,7 @@ class ClusterLogsTest {
     @ParameterizedTest
     @CsvSource({"etcd-3.6-slow-fsync, 3", "etcd-3.4-slow-fsync, 3", "ratis-3.3-paused-leader, 1"})
     void attributesRealElectionsToTheirPauses(String run, int stalls) throws IOException {
-        ClusterLogs logs = ClusterLogs.read(Path.of("src/test/resources/io/schism/harness/tuning", run));
+        ClusterLogs logs = ClusterLogs.read(Path.of("src/test/resources/io/schism/harness/tuning", run), SYSTEMS);
 
         assertThat(logs.pauses().get(0)).isBetween(Duration.ofMillis(2800), Duration.ofMillis(3200));
         assertThat(logs.elections()).hasSize(stalls + 1);
@@ -194,6 +202,27 @@ class ClusterLogsTest {
     }
 
     @Test
+    void countsAStallOnceAndNamesItsNodeAndCause() throws IOException {
+        ClusterLogs logs = read(
+                at(
+                        "00:00",
+                        "starting an etcd server {\"name\":\"cp-2\",\"heartbeat-interval\":\"50ms\",\"election-timeout\":\"1s\"}"),
+                at("00:01", "raft.node: a1 elected leader a1 at term 7"),
+                at("10:01", "raft.node: a1 changed leader from a1 to b2 at term 8"),
+                at("10:01", "sync duration of 1.3s, expected less than 1s"),
+                at("10:01", ETCD),
+                at("10:01", ETCD),
+                at("30:00", ETCD));
+
+        Stall fsync = new Stall("cp-2", Duration.ofMillis(1300), Kind.FSYNC);
+        assertThat(logs.stalls())
+                .containsExactly(new Stall("cp-2", Duration.ofMillis(1350), Kind.LATE_HEARTBEAT), fsync);
+        assertThat(logs.elections().get(1).stall()).contains(fsync);
+        assertThat(logs.span()).isEqualTo(Duration.ofMinutes(30));
+        assertThat(logs.timeouts()).contains(new Timeouts(Duration.ofMillis(50), Duration.ofSeconds(1)));
+    }
+
+    @Test
     void listsTheLinesThatItCannotParse() throws IOException {
         ClusterLogs logs = read(
                 "an unrelated line",
@@ -214,8 +243,8 @@ class ClusterLogsTest {
         Files.createSymbolicLink(run.resolve("loop"), run);
         Files.createSymbolicLink(run.resolve("dangling"), run.resolve("missing"));
 
-        assertThat(ClusterLogs.read(latest).pauses()).hasSize(1);
-        assertThat(ClusterLogs.read(directory).pauses()).hasSize(1);
+        assertThat(ClusterLogs.read(latest, SYSTEMS).pauses()).hasSize(1);
+        assertThat(ClusterLogs.read(directory, SYSTEMS).pauses()).hasSize(1);
     }
 
     @Test
@@ -225,7 +254,7 @@ class ClusterLogsTest {
                 .isZero();
         Process writer = new ProcessBuilder("sh", "-c", "echo \"$1\" >\"$0\"", pipe.toString(), ETCD).start();
         try {
-            assertThat(ClusterLogs.read(pipe).pauses()).containsExactly(Duration.ofMillis(1350));
+            assertThat(ClusterLogs.read(pipe, SYSTEMS).pauses()).containsExactly(Duration.ofMillis(1350));
         } finally {
             writer.destroyForcibly();
         }
@@ -235,7 +264,8 @@ class ClusterLogsTest {
     void rejectsUnsupportedCompression() throws IOException {
         Files.write(directory.resolve("etcd.log.2.xz"), new byte[] {(byte) 0xfd, '7', 'z', 'X', 'Z', 0});
 
-        assertThatThrownBy(() -> ClusterLogs.read(directory)).hasMessageContainingAll("etcd.log.2.xz", "xz format");
+        assertThatThrownBy(() -> ClusterLogs.read(directory, SYSTEMS))
+                .hasMessageContainingAll("etcd.log.2.xz", "xz format");
     }
 
     private static String at(String minuteAndSecond, String message) {
@@ -247,6 +277,6 @@ class ClusterLogsTest {
     }
 
     private ClusterLogs read(String... lines) throws IOException {
-        return ClusterLogs.read(Files.write(directory.resolve("n1.log"), List.of(lines)));
+        return ClusterLogs.read(Files.write(directory.resolve("n1.log"), List.of(lines)), SYSTEMS);
     }
 }

@@ -3,12 +3,15 @@ package io.schism.harness.tuning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.simulation.Outages;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.Measurement.Consistency;
 import io.schism.harness.tuning.Measurement.Failover;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GridTest {
@@ -30,22 +33,14 @@ class GridTest {
         assertThat(GRID.best(PAUSE)).contains(BEST);
     }
 
-    /**
-     * For pauses of 335 ms, the best timeouts tolerate only 340 ms. That margin is too small, so slower timeouts are
-     * recommended.
-     */
     @Test
-    void recommendsWithAMargin() {
-        assertThat(GRID.best(Duration.ofMillis(335))).contains(BEST);
-        assertThat(GRID.recommended(Duration.ofMillis(335))).contains(SLOW);
-    }
-
-    @Test
-    void includesDefaultInCandidates() {
+    void includesDefaultAndCurrentSettingInCandidates() {
         for (String system : List.of("etcd", "ratis")) {
             Conditions conditions = new Conditions(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
 
-            assertThat(Grid.candidates(conditions, Duration.ofMillis(10))).contains(conditions.defaultTimeouts());
+            Timeouts current = new Timeouts(Duration.ofMillis(333), Duration.ofMillis(7777));
+            assertThat(Grid.candidates(conditions, Duration.ofMillis(10), current))
+                    .contains(conditions.defaultTimeouts(), current);
         }
     }
 
@@ -55,9 +50,8 @@ class GridTest {
     }
 
     @Test
-    void findsSaferAndFasterAlternatives() {
+    void findsASaferAlternative() {
         assertThat(GRID.safer(BEST)).contains(SLOW);
-        assertThat(GRID.faster(BEST)).contains(TOO_FAST);
     }
 
     @Test
@@ -88,6 +82,32 @@ class GridTest {
                     new Measurement(BEST.timeouts(), Collections.nCopies(20, each), 20, 0, 0, problem, LINEARIZABLE);
             assertThat(Recommendation.confirms(measured)).isEqualTo(problem.isEmpty());
         }
+    }
+
+    @Test
+    void aFasterSettingNeedsDisjointIntervalsAndNoWorseTail() {
+        Measurement baseline = failovers(IntStream.range(0, 20).map(i -> 1100 + 25 * i));
+
+        assertThat(Recommendation.isSignificantlyFaster(failovers(IntStream.range(500, 520)), baseline))
+                .isTrue();
+        assertThat(Recommendation.isSignificantlyFaster(failovers(IntStream.range(500, 503)), baseline))
+                .as("too few samples")
+                .isFalse();
+        assertThat(Recommendation.isSignificantlyFaster(
+                        failovers(IntStream.range(0, 20).map(i -> 1000 + 25 * i)), baseline))
+                .as("overlapping intervals")
+                .isFalse();
+        assertThat(Recommendation.isSignificantlyFaster(
+                        failovers(IntStream.range(0, 20).map(i -> i < 17 ? 500 : 1840)), baseline))
+                .as("worse p90")
+                .isFalse();
+    }
+
+    private static Measurement failovers(IntStream millis) {
+        List<Failover> all = millis.mapToObj(
+                        each -> new Failover(Duration.ofMillis(each), Optional.empty(), Optional.empty()))
+                .toList();
+        return new Measurement(BEST.timeouts(), all, 0, 0, 0, Optional.empty(), LINEARIZABLE);
     }
 
     @Test
@@ -150,12 +170,11 @@ class GridTest {
                 0,
                 Optional.empty(),
                 consistency);
+        Goals goals = new Goals(SLOW.timeouts(), StallProfile.ofPause(PAUSE), true, 1, Goals.DEFAULT_MAX_OUTAGE);
         return new Recommendation(
                 CONDITIONS,
-                PAUSE,
-                Duration.ofMillis(2),
-                GRID,
-                Optional.of(BEST),
+                new Advisor(CONDITIONS, goals, Outages.Way.KILL, Duration.ofMillis(2), 1),
+                new Advice(goals, Advice.Reason.FASTER_FAILOVER, SLOW, BEST, PAUSE, List.of(), GRID),
                 List.of(calibration, confirmation),
                 List.of());
     }

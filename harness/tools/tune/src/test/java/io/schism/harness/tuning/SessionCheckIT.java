@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.Requires;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.KeepAliveClients.Disruption;
 import io.schism.harness.tuning.KeepAliveClients.Expirations;
 import io.schism.harness.tuning.KeepAliveClients.Result;

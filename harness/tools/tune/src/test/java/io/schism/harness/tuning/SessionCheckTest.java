@@ -3,6 +3,7 @@ package io.schism.harness.tuning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.KeepAliveClients.Disruption;
 import io.schism.harness.tuning.KeepAliveClients.Expirations;
 import io.schism.harness.tuning.KeepAliveClients.Result;

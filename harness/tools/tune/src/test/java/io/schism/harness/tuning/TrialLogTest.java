@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.Measurement.Event;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,8 +52,20 @@ class TrialLogTest {
         List<String> messages = new ArrayList<>();
 
         // When
-        Recommendation recommendation =
-                new Tuning(CONDITIONS, Duration.ofMillis(100), Way.KILL, budget, directory, 1, messages::add).run();
+        Recommendation recommendation = new Tuning(
+                        CONDITIONS,
+                        new Goals(
+                                CONDITIONS.defaultTimeouts(),
+                                StallProfile.ofPause(Duration.ofMillis(100)),
+                                true,
+                                1,
+                                Goals.DEFAULT_MAX_OUTAGE),
+                        Way.KILL,
+                        budget,
+                        directory,
+                        1,
+                        messages::add)
+                .run();
 
         // Then no new measurement starts
         assertThat(recommendation.measured()).singleElement().satisfies(first -> {

@@ -13,6 +13,8 @@ import io.schism.harness.system.Documented;
 import io.schism.harness.system.Packaging;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.TestDefaults;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Tunable;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.Workload;
 import io.schism.workloads.store.StoreWorkload;
@@ -29,13 +31,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Provides {@code --system etcd}. Supports etcd 3.4 and later, as a local binary or a container image. */
-public final class EtcdProvider implements DatabaseProvider, Documented, TestDefaults, Binaries, KnownBugs {
+public final class EtcdProvider implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs {
     private static final String API_SERVER = "kube-apiserver";
     /**
      * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
      * servers require.
      */
     private static final EtcdVersion FIRST_FOR_API_SERVERS = new EtcdVersion(3, 5, "3.5.13");
+
+    @Override
+    public TimeoutModel timeoutModel() {
+        return new EtcdTimeouts();
+    }
 
     @Override
     public String name() {

@@ -9,6 +9,8 @@ import io.schism.harness.system.Documented;
 import io.schism.harness.system.Packaging;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.TestDefaults;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Tunable;
 import io.schism.nemesis.schedule.Parameter;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
-public final class RatisProvider implements DatabaseProvider, Documented, TestDefaults, Binaries, KnownBugs {
+public final class RatisProvider implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs {
+    @Override
+    public TimeoutModel timeoutModel() {
+        return new RatisTimeouts();
+    }
+
     @Override
     public String name() {
         return "ratis";

@@ -5,6 +5,7 @@ import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.LeaderPauses;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.simulation.Times;
+import io.schism.harness.tuning.Topology;
 import io.schism.results.store.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Simulated failover times and pause tolerance.
  *
  * @param toleratedPause the longest leader pause that causes no election, even in an idle cluster
+ * @param slowSyncs the fraction of fsyncs that stall the leader for longer than that
+ * @param byZone the failover times by the zone of the failed leader; empty if there is only one zone
  * @param pause the value of {@code --pause}, if any
  * @param elections the fraction of such pauses that cause an election
  */
@@ -23,16 +26,30 @@ record ElectionForecast(
         int trials,
         Outages outages,
         Duration toleratedPause,
+        double slowSyncs,
+        Map<String, Times> byZone,
         @Nullable Duration pause,
         double elections) {
     private static final int PAUSES = 1000;
 
-    static ElectionForecast of(ClusterModel model, int trials, long seed, @Nullable Duration pause) {
+    static ElectionForecast of(
+            ClusterModel model, Topology topology, Outages.Way way, int trials, long seed, @Nullable Duration pause) {
         ClusterModel idle = model.withClients(false); // an idle cluster detects a pause soonest
+        Duration toleratedPause = LeaderPauses.longestToleratedPause(idle, PAUSES, seed);
+        Map<String, Times> byZone = new LinkedHashMap<>();
+        if (!topology.isUniform()) {
+            topology.nodesByZone()
+                    .forEach((zone, nodes) -> byZone.put(
+                            zone,
+                            Outages.simulate(model.withLeaders(nodes), way, trials, seed)
+                                    .served()));
+        }
         return new ElectionForecast(
                 trials,
-                Outages.simulate(model, trials, seed),
-                LeaderPauses.longestToleratedPause(idle, PAUSES, seed),
+                Outages.simulate(model, way, trials, seed),
+                toleratedPause,
+                model.protocol().stallsOnSync() ? model.syncsLongerThan(toleratedPause) : 0,
+                byZone,
                 pause,
                 pause == null ? 0 : LeaderPauses.elections(idle, pause, PAUSES, seed));
     }
@@ -60,10 +77,23 @@ record ElectionForecast(
                 .append(", p99 ")
                 .append(SimulateCommand.time(failovers.percentile(99)))
                 .append(".\n");
+        byZone.forEach((zone, times) -> text.append("  with the leader in zone ")
+                .append(zone)
+                .append(": p50 ")
+                .append(SimulateCommand.time(times.median()))
+                .append(", p90 ")
+                .append(SimulateCommand.time(times.percentile(90)))
+                .append("\n"));
         text.append(
                 toleratedPause.isZero()
                         ? "Even short leader pauses cause an election.\n"
                         : "Leader pauses of up to " + SimulateCommand.time(toleratedPause) + " cause no election.\n");
+        if (slowSyncs >= 0.0005) {
+            text.append("An fsync pauses the leader, and ")
+                    .append(percent(slowSyncs))
+                    .append(
+                            " of these fsyncs last longer, so the leader is replaced repeatedly while clients write.\n");
+        }
         if (pause != null) {
             text.append("A pause of ")
                     .append(SimulateCommand.time(pause))
@@ -88,6 +118,10 @@ record ElectionForecast(
         object.put("severalCandidates", outages.severalRounds());
         object.put("neverRecovered", outages.givenUp());
         object.put("toleratedPauseMs", toleratedPause.toNanos() / 1e6);
+        object.put("fsyncsAboveToleratedPause", slowSyncs);
+        Map<String, Map<String, Double>> zones = new LinkedHashMap<>();
+        byZone.forEach((zone, times) -> zones.put(zone, millis(times)));
+        object.put("failoverMsByLeaderZone", zones);
         if (pause != null) {
             object.put("pauseMs", pause.toNanos() / 1e6);
             object.put("pauseCostsElection", elections);

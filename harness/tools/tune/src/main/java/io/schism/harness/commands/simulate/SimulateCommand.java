@@ -7,16 +7,26 @@ import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
-import io.schism.harness.simulation.Network;
+import io.schism.harness.simulation.Outages;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
+import io.schism.harness.tuning.Conditions;
+import io.schism.harness.tuning.Topology;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code schism simulate}: estimates the effect of timeouts without starting a cluster. */
@@ -51,26 +61,44 @@ public final class SimulateCommand extends Subcommand {
     private Implementation system = Implementation.ETCD;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Cluster size (default: 3).")
-    private int nodes = 3;
+    private @Nullable Integer nodes;
 
     @Option(
             names = "--heartbeat",
+            split = ",",
             paramLabel = "TIME",
-            description = "Heartbeat interval (default: 100ms; half the election timeout for paper).")
-    private @Nullable Duration heartbeat;
+            description = "Heartbeat interval (default: 100ms; half the election timeout for paper). For ratis, half of"
+                    + " rpc.timeout.min.")
+    private List<Duration> heartbeats = List.of();
 
     @Option(
             names = "--election-timeout",
+            split = ",",
             paramLabel = "TIME",
-            description = "Election timeout as configured in the system (default: 1s). For paper, each node waits "
-                    + "between one and two times this value.")
-    private Duration electionTimeout = Duration.ofSeconds(1);
+            description =
+                    "Election timeout (default: 1s); rpc.timeout.max for ratis. For paper, each node waits "
+                            + "between one and two times this value. Both options take one value per node, as during a rollout; the last value applies to the remaining nodes.")
+    private List<Duration> electionTimeouts = List.of();
+
+    @Option(
+            names = "--timeouts",
+            paramLabel = "SETTING",
+            description = "Both timeouts in the system's own spelling, such as rpc.timeout.min=5s,rpc.timeout.max=6s,"
+                    + " or a configuration file.")
+    private @Nullable String spelledTimeouts;
+
+    @Option(
+            names = "--leader-fault",
+            paramLabel = "FAULT",
+            description =
+                    "How the leader fails: kill (default), partition, pause, or terminate (as in a rolling restart).")
+    private Outages.Way way = Outages.Way.KILL;
 
     @Option(names = "--no-pre-vote", description = "Disable pre-vote, as etcd 3.4 does by default.")
     private boolean noPreVote;
 
-    @Option(names = "--rtt", paramLabel = "TIME", description = "Round-trip time between nodes (default: 1ms).")
-    private Duration roundTrip = Duration.ofMillis(1);
+    @Mixin
+    private TopologyOptions topologyOptions = new TopologyOptions();
 
     @Option(
             names = "--jitter",
@@ -123,7 +151,17 @@ public final class SimulateCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         PrintWriter out = out();
-        ClusterModel model = model();
+        Topology topology;
+        List<Timeouts> timeouts;
+        ClusterModel model;
+        try {
+            topology = topologyOptions.resolve(nodes, 3, Duration.ofMillis(1));
+            timeouts = timeouts(topology.nodes());
+            model = model(topology, timeouts);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+        String conditions = conditions(topology, timeouts);
         boolean tracing = steps || !faults.isEmpty() || page != null;
         if (tracing && pause != null) {
             throw new UsageException(
@@ -135,50 +173,79 @@ public final class SimulateCommand extends Subcommand {
                     "--time-limit needs --steps or --fault; use --trials to set the number of failovers");
         }
         if (tracing) {
-            ElectionSteps trace = ElectionSteps.of(model, seed, ScriptedFault.parse(faults, nodes), timeLimit);
+            ElectionSteps trace = ElectionSteps.of(model, seed, ScriptedFault.parse(faults, model.nodes()), timeLimit);
             if (page != null) {
-                Files.writeString(writable(page), trace.page(conditions()));
+                Files.writeString(writable(page), trace.page(conditions));
             }
-            out.print(json ? trace.json(conditions()) : trace.text(conditions()));
+            out.print(json ? trace.json(conditions) : trace.text(conditions));
         } else {
             if (trials < 1) {
                 throw new UsageException("--trials (" + trials + ") must be at least 1");
             }
-            ElectionForecast forecast = ElectionForecast.of(model, trials, seed, pause);
-            out.print(json ? forecast.json(conditions()) : forecast.text(conditions(), nodes));
+            ElectionForecast forecast = ElectionForecast.of(model, topology, way, trials, seed, pause);
+            out.print(json ? forecast.json(conditions) : forecast.text(conditions, model.nodes()));
         }
         out.flush();
         return ExitCode.VALID.number();
     }
 
-    private ClusterModel model() {
-        if (system == Implementation.PAPER && heartbeat != null) {
-            throw new UsageException(
-                    "--heartbeat cannot be used with --system paper: the interval is always half of --election-timeout");
+    /** Returns the timeouts of each node. */
+    private List<Timeouts> timeouts(int size) {
+        if (system == Implementation.PAPER && !(heartbeats.isEmpty() && spelledTimeouts == null)) {
+            throw new UsageException("--heartbeat and --timeouts cannot be used with --system paper: the interval is"
+                    + " always half of --election-timeout");
         }
-        double oneWayJitter = jitter.toNanos() / 2.0;
-        Delay oneWay = Delay.atLeast(roundTrip.dividedBy(2), Duration.ofNanos((long) oneWayJitter));
-        try {
-            return baseModel()
-                    .withPreVote(!noPreVote && system != Implementation.PAPER)
-                    .withNetwork(Network.uniform(oneWay))
-                    .withLoss(parsePercent(loss))
-                    .withDisk(Delay.atLeast(Duration.ZERO, diskDelay));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+        if (Math.max(heartbeats.size(), electionTimeouts.size()) > size) {
+            throw new UsageException("there are more timeouts than the " + size + " nodes; omit some, or set --nodes");
         }
+        if (spelledTimeouts != null) {
+            if (!(heartbeats.isEmpty() && electionTimeouts.isEmpty())) {
+                throw new UsageException("--timeouts replaces --heartbeat and --election-timeout; omit them");
+            }
+            String name = system.name().toLowerCase(Locale.ROOT);
+            TimeoutModel spelling = Optional.ofNullable(
+                            Conditions.tunableSystems(plugins()).get(name))
+                    .orElseThrow(() -> new UsageException(
+                            "--timeouts needs the " + name + " plug-in; use --heartbeat and --election-timeout"));
+            return Collections.nCopies(
+                    Math.max(1, size), TimeoutArguments.timeouts("--timeouts", spelledTimeouts, spelling));
+        }
+        return IntStream.range(0, Math.max(1, size))
+                .mapToObj(node -> new Timeouts(
+                        valueOf(node, heartbeats, Duration.ofMillis(100)),
+                        valueOf(node, electionTimeouts, Duration.ofSeconds(1))))
+                .toList();
     }
 
-    private ClusterModel baseModel() {
+    private static Duration valueOf(int node, List<Duration> values, Duration defaultValue) {
+        return values.isEmpty() ? defaultValue : values.get(Math.min(node, values.size() - 1));
+    }
+
+    private ClusterModel model(Topology topology, List<Timeouts> timeouts) {
+        ClusterModel model = topology.applyTo(
+                        baseModel(topology.nodes(), timeouts.get(0)),
+                        roundTrip -> Delay.atLeast(roundTrip.dividedBy(2), jitter.dividedBy(2)))
+                .withPreVote(!noPreVote && system != Implementation.PAPER)
+                .withLoss(parsePercent(loss))
+                .withDisk(Delay.atLeast(Duration.ZERO, diskDelay));
+        for (int node = 1; node < timeouts.size(); node++) {
+            if (!timeouts.get(node).equals(timeouts.get(0))) {
+                model = model.withTimeoutsOf(node, baseModel(topology.nodes(), timeouts.get(node)))
+                        .withLeaders(
+                                IntStream.range(0, topology.nodes()).boxed().toList());
+            }
+        }
+        return model;
+    }
+
+    private ClusterModel baseModel(int size, Timeouts timeouts) {
         return switch (system) {
-            case ETCD -> ClusterModel.etcd(nodes, heartbeat(), electionTimeout);
-            case RATIS -> ClusterModel.ratis(nodes, heartbeat(), electionTimeout);
-            case PAPER -> ClusterModel.paper(nodes, electionTimeout, electionTimeout.multipliedBy(2));
+            case ETCD -> ClusterModel.etcd(size, timeouts.heartbeat(), timeouts.election());
+            case RATIS -> ClusterModel.ratis(size, timeouts.heartbeat(), timeouts.election());
+            case PAPER ->
+                ClusterModel.paper(
+                        size, timeouts.election(), timeouts.election().multipliedBy(2));
         };
-    }
-
-    private Duration heartbeat() {
-        return heartbeat == null ? Duration.ofMillis(100) : heartbeat;
     }
 
     /** Parses a percentage, such as {@code 0.1%}, into a fraction. */
@@ -200,21 +267,36 @@ public final class SimulateCommand extends Subcommand {
     }
 
     /** Describes the simulated conditions for the first line of the output. */
-    private String conditions() {
-        String timeouts = system == Implementation.PAPER
-                ? "election timeout " + time(electionTimeout) + " to " + time(electionTimeout.multipliedBy(2))
-                : "heartbeat " + time(heartbeat()) + ", election timeout " + time(electionTimeout)
-                        + (noPreVote ? ", no pre-vote" : "");
+    private String conditions(Topology topology, List<Timeouts> byNode) {
+        String timeouts = (byNode.stream().distinct().count() == 1
+                        ? describe(byNode.get(0))
+                        : IntStream.range(0, byNode.size())
+                                .mapToObj(node -> "n" + (node + 1) + " (" + describe(byNode.get(node)) + ")")
+                                .collect(Collectors.joining(", ")))
+                + (noPreVote && system != Implementation.PAPER ? ", no pre-vote" : "");
         String name =
                 switch (system) {
                     case ETCD -> "etcd";
                     case RATIS -> "Apache Ratis";
                     case PAPER -> "Raft as in its paper";
                 };
-        return "Simulated, not measured: " + name + ", " + nodes + " nodes, " + timeouts + ", round trip "
-                + time(roundTrip) + (jitter.isZero() ? "" : " and " + time(jitter) + " of jitter")
+        return "Simulated, not measured: " + name + ", " + topology.nodes() + " nodes, " + timeouts + ", "
+                + (topology.isUniform() ? "round trip " + time(topology.longestRoundTrip()) : topology)
+                + (jitter.isZero() ? "" : " and " + time(jitter) + " of jitter")
                 + (parsePercent(loss) == 0 ? "" : ", " + loss.replaceFirst("%$", "") + "% loss") + ", disk write "
                 + time(diskDelay) + ", seed " + seed + ".";
+    }
+
+    private String describe(Timeouts timeouts) {
+        return switch (system) {
+            case ETCD -> "heartbeat " + time(timeouts.heartbeat()) + ", election timeout " + time(timeouts.election());
+            case RATIS ->
+                "rpc.timeout.min " + time(timeouts.heartbeat().multipliedBy(2)) + ", rpc.timeout.max "
+                        + time(timeouts.election());
+            case PAPER ->
+                "election timeout " + time(timeouts.election()) + " to "
+                        + time(timeouts.election().multipliedBy(2));
+        };
     }
 
     static String time(Duration time) {

@@ -5,13 +5,13 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.Check;
 import io.schism.harness.tuning.Check.Result;
 import io.schism.harness.tuning.Conditions;
 import io.schism.harness.tuning.FailoverTrials;
 import io.schism.harness.tuning.Forecast;
 import io.schism.harness.tuning.Measurement;
-import io.schism.harness.tuning.Timeouts;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -91,13 +91,14 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path director
         boolean hasRequirements = !check.pause().isZero() || check.maxOutage().isPresent();
         lines.add(result.verdict().id().toUpperCase(Locale.ROOT) + "  "
                 + (result.findings().isEmpty()
-                        ? check.timeouts()
+                        ? check.conditions().describe(check.timeouts())
                                 + (hasRequirements
                                         ? " meets the requirements."
                                         : " works: the cluster recovered from every leader failure.")
                         : String.join("\n         ", result.findings())));
         if (observation != null && !observation.measured.isEmpty()) {
-            lines.add(TuneReport.summarize(observation.measured, observation.software));
+            lines.add(TuneReport.summarize(
+                    observation.measured, check.conditions().describe(check.timeouts()), observation.software));
             if (observation.measured.pausesWithElection() == 0
                     && observation.simulated.toleratedPause().compareTo(check.pause())
                             >= 0) { // otherwise already a finding

@@ -8,17 +8,24 @@ import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.simulate.SimulateCommand;
+import io.schism.harness.commands.simulate.TimeoutArguments;
+import io.schism.harness.commands.simulate.TopologyOptions;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.TimeoutModel;
+import io.schism.harness.system.timeouts.Timeouts;
+import io.schism.harness.tuning.Advisor;
 import io.schism.harness.tuning.Check;
+import io.schism.harness.tuning.ClusterLogs;
+import io.schism.harness.tuning.ClusterMetrics;
 import io.schism.harness.tuning.Comparison;
 import io.schism.harness.tuning.Conditions;
-import io.schism.harness.tuning.Grid;
+import io.schism.harness.tuning.Goals;
 import io.schism.harness.tuning.Recommendation;
 import io.schism.harness.tuning.SessionCheck;
-import io.schism.harness.tuning.Timeouts;
+import io.schism.harness.tuning.Spike;
+import io.schism.harness.tuning.StallProfile;
 import io.schism.harness.tuning.Tuning;
-import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,33 +36,38 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code schism tune}: chooses the heartbeat interval and election timeout from failovers of a real cluster. */
+/** {@code schism tune}: decides whether the heartbeat interval and election timeout should change. */
 @Command(
         name = "tune",
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Find the heartbeat interval and election timeout that minimize failover time without causing"
-                    + " spurious elections.",
-            "Some settings are measured on a real cluster; the others are simulated. --check tests a "
-                    + "single setting. Run the same command again to resume an interrupted search."
+            "Decide whether to change the heartbeat interval and election timeout, and to what.",
+            "Advice from your logs, metrics or --fsync-spikes is simulated and takes seconds; --confirm tests it on a"
+                    + " real cluster. Without such input, tune always measures; run the same command again to resume."
+                    + " --check tests a single setting."
         },
         footer = {
             "",
-            "  ${sys:schism.launcher:-./schism} tune --system etcd --rtt 20ms --pause 500ms",
+            "  ${sys:schism.launcher:-./schism} tune --from-logs logs/ --from-metrics metrics/",
+            "  ${sys:schism.launcher:-./schism} tune --rtt 12ms --fsync-spikes 300ms/10s",
             "  ${sys:schism.launcher:-./schism} tune --check heartbeat=100ms,election-timeout=1s --rtt 40ms --pause 500ms --max-outage 5s",
             "  ${sys:schism.launcher:-./schism} tune --check session-timeout=5s --pause 3s --budget 90s",
-            "Exit codes: 0 valid setting, 1 invalid setting, 2 unknown. See docs/how-to/tune-timeouts.md."
+            "Exit codes: 0 advice or a valid setting, 1 no setting helps or an invalid setting, 2 unknown. See"
+                    + " docs/how-to/tune-timeouts.md."
         })
 @HelpPosition(50)
 public final class TuneCommand extends Subcommand {
@@ -64,19 +76,66 @@ public final class TuneCommand extends Subcommand {
 
     private static final DateTimeFormatter DIRECTORY_NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
 
-    private static final Duration DEFAULT_PAUSE = Duration.ofMillis(500);
-    /**
-     * The default of Apache Ratis's {@code raft.server.close.threshold}: a server shuts down after a longer JVM pause.
-     */
-    private static final Duration RATIS_CLOSE_THRESHOLD = Duration.ofSeconds(60);
-    /** etcd's default timeouts. */
-    private static final Timeouts ETCD_DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
+    private static final String DEFAULT_SYSTEM = "etcd";
+
+    @Option(
+            names = "--from-logs",
+            paramLabel = "PATH",
+            description = "Logs of your nodes: a file, a pipe or a directory. Approves nothing if they contain"
+                    + " unexplained elections.")
+    private @Nullable Path logs;
+
+    @Option(
+            names = "--from-metrics",
+            paramLabel = "PATH",
+            description =
+                    "Saved /metrics pages, or a Prometheus range query as JSON: a file or a directory; repeatable.")
+    private List<Path> metrics = new ArrayList<>();
+
+    @Option(
+            names = "--fsync-spikes",
+            split = ",",
+            paramLabel = "LIST",
+            description = "Slow fsyncs on each node, as length/mean interval: 300ms/10s,1s-3s/1h.")
+    private List<String> spikes = List.of();
+
+    @Option(
+            names = "--pause",
+            paramLabel = "TIME",
+            description = "Longest leader pause, such as a garbage collection, that must not trigger an election "
+                    + "(default: 500ms; none with --check or a plugin).")
+    private @Nullable Duration pause;
+
+    @Option(
+            names = "--current",
+            paramLabel = "SETTING",
+            description = "The setting in use, as flags, variables, properties or a configuration file (default: as"
+                    + " logged, or else the system's default).")
+    private @Nullable String current;
+
+    @Option(
+            names = "--margin",
+            paramLabel = "FACTOR",
+            description = "A new setting must tolerate this many times the longest stall (default: 2x).")
+    private @Nullable String margin;
+
+    @Option(
+            names = "--confirm",
+            negatable = true,
+            description = "Test the advice on a real cluster (default: only without logs, metrics or spikes).")
+    private @Nullable Boolean confirm;
+
+    @Option(
+            names = "--format",
+            paramLabel = "NAME",
+            description = "How to print the new setting: flags (default), env, kubeadm, k3s or talos for etcd.")
+    private @Nullable String format;
 
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            description = "etcd (default), ratis (Apache Ratis), or your own (see --try).")
-    private String system = "etcd";
+            description = "etcd (default, unless the logs are another system's), ratis, or your own (see --try).")
+    private @Nullable String system;
 
     @Option(
             names = "--binary",
@@ -104,8 +163,8 @@ public final class TuneCommand extends Subcommand {
             description = "Cluster size (default: 3; one node per host with --env ssh).")
     private @Nullable Integer nodes;
 
-    @Option(names = "--rtt", paramLabel = "TIME", description = "Round-trip time between nodes (default: none).")
-    private Duration roundTrip = Duration.ZERO;
+    @Mixin
+    private TopologyOptions topology = new TopologyOptions();
 
     @Option(names = "--jitter", paramLabel = "TIME", description = "Mean additional round-trip time (default: none).")
     private Duration jitter = Duration.ZERO;
@@ -130,32 +189,18 @@ public final class TuneCommand extends Subcommand {
     private Map<String, String> settings = Map.of();
 
     @Option(
-            names = "--pause",
-            paramLabel = "TIME",
-            description = "Longest leader pause, such as a garbage collection, that must not trigger an election "
-                    + "(default: 500ms; none with --check or a plugin).")
-    private @Nullable Duration pause;
-
-    @Option(
-            names = "--from-logs",
-            paramLabel = "PATH",
-            description =
-                    "Use the longest pause in the logs of your nodes (a file, pipe or directory) as --pause. Approves nothing"
-                            + " if the logs contain unexplained elections.")
-    private @Nullable Path logs;
-
-    @Option(
             names = "--leader-fault",
             paramLabel = "FAULT",
-            description = "How to fail the leader: kill (default for etcd), partition, or pause (default for ratis, "
-                    + "whose nodes start slowly).")
+            description = "How to fail the leader: kill (default for etcd), partition, pause (default for ratis), "
+                    + "or terminate (as in a rolling restart).")
     private @Nullable Way way;
 
     @Option(
             names = "--check",
             paramLabel = "SETTING",
-            description = "Test this setting: heartbeat=100ms,election-timeout=1s. For etcd, session-timeout=5s tests "
-                    + "the TTL of client leases; --pause then also applies to clients.")
+            description =
+                    "Test this setting: heartbeat=100ms,election-timeout=1s, or spelled as for --current. For etcd, session-timeout=5s tests "
+                            + "the TTL of client leases; --pause then also applies to clients.")
     private @Nullable String check;
 
     @Option(
@@ -168,7 +213,7 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--max-outage",
             paramLabel = "TIME",
-            description = "With --check or a plugin: the highest acceptable p90 failover time.")
+            description = "The highest acceptable p90 failover time (default: 15s; none with --check or a plugin).")
     private @Nullable Duration maxOutage;
 
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for measurements (default: 10m).")
@@ -194,71 +239,120 @@ public final class TuneCommand extends Subcommand {
         if (budget.isZero()) {
             throw new UsageException("--budget (0s) must be longer than zero, such as 4m");
         }
-        if (logs != null && pause != null) {
-            throw new UsageException("--pause and --from-logs are mutually exclusive; omit one");
+        if (Stream.of(logs != null || !metrics.isEmpty(), pause != null, !spikes.isEmpty())
+                        .filter(given -> given)
+                        .count()
+                > 1) {
+            throw new UsageException(
+                    "--pause, --fsync-spikes, and --from-logs or --from-metrics are mutually exclusive;"
+                            + " describe the stalls in one way");
         }
-        Conditions conditions = conditions();
+        try {
+            return execute(json ? err : out, out);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private int execute(PrintWriter progress, PrintWriter out) throws IOException {
+        Map<String, TimeoutModel> systems = Conditions.tunableSystems(plugins());
+        Optional<ClusterLogs> log = Optional.ofNullable(logs).map(path -> Diagnosis.readLogs(path, systems, err()));
+        String name = Optional.ofNullable(system)
+                .or(() -> log.flatMap(ClusterLogs::system))
+                .orElse(DEFAULT_SYSTEM);
+        Conditions base = conditions(name, Optional.empty(), Optional.empty());
+        Diagnosis diagnosis = new Diagnosis(
+                log,
+                metrics.isEmpty() ? Optional.empty() : Optional.of(Diagnosis.readMetrics(metrics, base.timeouts())));
+        Conditions local = conditions(
+                name,
+                diagnosis.metrics().flatMap(ClusterMetrics::roundTrip),
+                diagnosis.members().filter(members -> members == 5 || members == 7));
+        Conditions conditions = hosts.isEmpty() ? local : local.measuredOn(hosts);
+        StallProfile stalls = !diagnosis.isEmpty()
+                ? StallProfile.observed(diagnosis.logs(), diagnosis.metrics(), conditions.nodes())
+                : !spikes.isEmpty()
+                        ? conditions.stallsOf(spikes())
+                        : StallProfile.ofPause(Objects.requireNonNullElse(
+                                pause, check == null && !conditions.isPlugin() ? Goals.ASSUMED_STALL : Duration.ZERO));
         Path directory = runs.resolve("tune")
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(DIRECTORY_NAME));
-        Optional<LogSummary> log = Optional.ofNullable(logs).map(path -> LogSummary.read(path, json ? err : out));
-        Optional<String> objection = log.flatMap(LogSummary::objection);
-        Duration requiredPause = log.isPresent() ? log.get().pause() : pause;
-        Way leaderFault = way == null ? conditions.defaultLeaderFault() : way;
-        Duration pauseOrZero = requiredPause == null ? Duration.ZERO : requiredPause;
-        if (conditions.isPlugin()) {
-            if (check != null) {
-                throw new UsageException("--check supports only etcd and ratis; use --set or --try for " + system);
-            }
-            if (objection.isPresent()) {
-                return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
-            }
-            return new TuneComparison(
-                            new Comparison(leaderFault, pauseOrZero, Optional.ofNullable(maxOutage), seed),
-                            TuneComparison.settings(conditions, candidates),
-                            budget,
-                            directory,
-                            machineNote(conditions))
-                    .run(json ? err : out, out, json);
+        if (check == null && !conditions.isPlugin()) {
+            rejectOptions("needs a system from --plugin; omit it to get advice, or use --check", "--try");
+            return advise(conditions, diagnosis, stalls, directory, progress, out);
         }
-        if (candidates != null) {
-            throw new UsageException(
-                    "--try needs a system from --plugin; for " + system + ", omit it to search, or use --check");
+        rejectOptions(
+                "applies only to advice, not to --check or --try; omit it",
+                "--current",
+                "--margin",
+                "--confirm",
+                "--format");
+        diagnosis.sentences().forEach(progress::println);
+        Optional<String> objection =
+                diagnosis.objection(Optional.empty()).map(reason -> "No setting can be approved: " + reason);
+        // Logs round stalls, so require slightly more.
+        Duration longest = diagnosis.isEmpty() || stalls.longest().isZero()
+                ? stalls.longest()
+                : Duration.ofMillis(stalls.longest().toMillis() + 1);
+        return conditions.isPlugin()
+                ? compare(conditions, longest, objection, directory, progress, out)
+                : check(conditions, longest, objection, directory, progress, out);
+    }
+
+    private int compare(
+            Conditions conditions,
+            Duration stall,
+            Optional<String> objection,
+            Path directory,
+            PrintWriter progress,
+            PrintWriter out) {
+        rejectOptions(
+                "needs a system that implements Tunable; use --set or --try for " + conditions.system(), "--check");
+        if (objection.isPresent()) {
+            return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
         }
-        if (check == null) {
-            if (maxOutage != null) {
-                throw new UsageException("--max-outage needs --check; a search always minimizes the failover time");
-            }
-            Duration pauseToTolerate = requiredPause == null ? DEFAULT_PAUSE : requiredPause;
-            Optional<String> intolerable = intolerable(conditions, pauseToTolerate, leaderFault, log);
-            if (intolerable.isPresent()) {
-                return reportWithoutMeasuring(Verdict.INVALID, intolerable.get(), out);
-            }
-            if (objection.isPresent()) {
-                return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
-            }
-            TunePlan plan = new TunePlan(
-                    conditions,
-                    conditions.software(conditions.defaultTimeouts()),
-                    pauseToTolerate,
-                    leaderFault,
-                    budget,
-                    seed);
-            return tune(plan, directory, json ? err : out, out);
-        }
-        CheckArgument argument = parseCheck(check);
+        return new TuneComparison(
+                        new Comparison(leaderFault(conditions), stall, Optional.ofNullable(maxOutage), seed),
+                        TuneComparison.settings(conditions, candidates),
+                        budget,
+                        directory,
+                        machineNote(conditions))
+                .run(progress, out, json);
+    }
+
+    private int check(
+            Conditions conditions,
+            Duration stall,
+            Optional<String> objection,
+            Path directory,
+            PrintWriter progress,
+            PrintWriter out) {
+        rejectOptions("needs a system from --plugin; omit it", "--try");
+        TimeoutArguments.Checked argument =
+                TimeoutArguments.check(Objects.requireNonNull(check), conditions.timeouts());
+        Timeouts timeouts = argument.timeouts().orElse(conditions.defaultTimeouts());
+        Way leaderFault = leaderFault(conditions);
         if (argument.session().isPresent()) {
-            if (maxOutage != null) {
-                throw new UsageException("--max-outage cannot be used with session-timeout; run two separate checks");
-            }
+            rejectOptions(
+                    "cannot be used with session-timeout; run two separate checks", "--max-outage", "--fsync-spikes");
             SessionCheck leases =
-                    session(conditions, argument.timeouts(), argument.session().get(), pauseOrZero);
+                    new SessionCheck(conditions, timeouts, argument.session().get(), stall);
             if (objection.isPresent() && leases.staticProblems().isEmpty()) {
                 return reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out);
             }
             return new TuneSessionCheck(leases, leaderFault, budget, seed, directory, machineNote(conditions))
-                    .run(json ? err : out, out, json);
+                    .run(progress, out, json);
         }
-        Check outages = new Check(conditions, argument.timeouts(), pauseOrZero, Optional.ofNullable(maxOutage));
+        if (!spikes.isEmpty()) {
+            rejectOptions(
+                    "cannot be checked together with --fsync-spikes; run two separate checks",
+                    "--max-outage",
+                    "--leader-fault",
+                    "--disk-delay");
+            return new TuneSpikeCheck(conditions, timeouts, spikes(), budget, seed, directory, machineNote(conditions))
+                    .run(progress, out, json);
+        }
+        Check outages = new Check(conditions, timeouts, stall, Optional.ofNullable(maxOutage));
         if (objection.isPresent() && outages.staticProblems().isEmpty()) {
             // The logs from --from-logs rule out a valid verdict, so skip the measurement. The simulation can still
             // show that the timeouts are invalid.
@@ -267,72 +361,124 @@ public final class TuneCommand extends Subcommand {
                     .orElseGet(() -> reportWithoutMeasuring(Verdict.UNKNOWN, objection.get(), out));
         }
         return new TuneCheck(outages, leaderFault, budget, seed, directory, machineNote(conditions))
-                .run(json ? err : out, out, json);
+                .run(progress, out, json);
     }
 
-    private Conditions conditions() throws IOException {
+    private int advise(
+            Conditions conditions,
+            Diagnosis diagnosis,
+            StallProfile stalls,
+            Path newDirectory,
+            PrintWriter progress,
+            PrintWriter out)
+            throws IOException {
+        TimeoutModel model = conditions.timeouts();
+        List<String> formats = model.configuration(model.defaults()).stream()
+                .map(TimeoutModel.Snippet::id)
+                .toList();
+        if (format != null && !formats.contains(format)) {
+            throw new UsageException("--format (" + format + ") must be one of " + String.join(", ", formats));
+        }
+        Goals goals = new Goals(
+                Optional.ofNullable(current)
+                        .map(text -> TimeoutArguments.timeouts("--current", text, model))
+                        .or(() -> diagnosis
+                                .logs()
+                                .filter(log -> log.system().equals(Optional.of(conditions.system())))
+                                .flatMap(ClusterLogs::timeouts))
+                        .orElse(model.defaults()),
+                stalls,
+                pause != null,
+                margin(),
+                Objects.requireNonNullElse(maxOutage, Goals.DEFAULT_MAX_OUTAGE));
+        Way leaderFault = leaderFault(conditions);
+        Path directory = newDirectory;
+        TuneReport report;
+        if (Objects.requireNonNullElse(confirm, diagnosis.isEmpty() && spikes.isEmpty())) {
+            Conditions real =
+                    stalls.disk() && conditions.diskDelay().isZero() ? conditions.withFsyncStalls() : conditions;
+            TunePlan plan = new TunePlan(real, real.software(goals.current()), goals, leaderFault, budget, seed);
+            Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
+            interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
+            directory = interrupted.orElse(newDirectory);
+            String machine = machineNote(real);
+            plan.save(directory);
+            Tuning tuning = new Tuning(real, goals, leaderFault, budget, directory, seed, line -> {
+                progress.println(line);
+                progress.flush();
+            });
+            try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
+                report = new TuneReport(tuning.run(), diagnosis, leaderFault, plan.software(), machine);
+            }
+            progress.println();
+        } else {
+            Advisor advisor = new Advisor(conditions, goals, leaderFault, conditions.sync(), seed);
+            report = new TuneReport(
+                    Recommendation.simulated(conditions, advisor), diagnosis, leaderFault, model.displayName(), "");
+        }
+        Path page = Files.createDirectories(directory).resolve("tune.html");
+        Files.writeString(page, report.page());
+        Files.writeString(directory.resolve(RESULT), report.json());
+        out.print(json ? report.json() : report.text(Optional.ofNullable(format)) + "\npage    " + page + "\n");
+        out.flush();
+        return ExitCode.of(report.verdict()).number();
+    }
+
+    private List<Spike> spikes() {
+        return spikes.stream().map(Spike::parse).toList();
+    }
+
+    private Way leaderFault(Conditions conditions) {
+        return way == null ? conditions.defaultLeaderFault() : way;
+    }
+
+    private double margin() {
+        if (margin != null && !margin.matches("\\d{1,3}(\\.\\d+)?x?")) {
+            throw new UsageException("--margin (" + margin + ") must be a factor, such as 1.5x");
+        }
+        return margin == null ? Goals.DEFAULT_MARGIN : Double.parseDouble(margin.replace("x", ""));
+    }
+
+    /** Throws a usage error, which consists of the option and the reason, if any of the options was given. */
+    private void rejectOptions(String reason, String... options) {
+        for (String option : options) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new UsageException(option + " " + reason);
+            }
+        }
+    }
+
+    /** Returns the requested conditions, with observed values for the options that were omitted. */
+    private Conditions conditions(String name, Optional<Duration> roundTrip, Optional<Integer> members) {
         if (!List.of("local", "ssh").contains(environment)) {
             throw new UsageException("--env (" + environment + ") must be local or ssh");
         }
-        for (String option : List.of("--rtt", "--jitter", "--loss", "--disk-delay")) {
-            if (environment.equals("ssh") && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new UsageException(
-                        option + " has no effect with --env ssh (the hosts' real latencies are used); omit it");
-            }
+        if (environment.equals("ssh")) {
+            rejectOptions(
+                    "has no effect with --env ssh (the hosts' real latencies are used); omit it",
+                    "--rtt",
+                    "--zones",
+                    "--topology",
+                    "--jitter",
+                    "--loss",
+                    "--disk-delay");
         }
-        try {
-            int count = nodes != null ? nodes : Math.max(3, hosts.size());
-            RunConfiguration.checkHosts(plugins(), plugins().environment(environment), hosts, count);
-            Conditions requested = new Conditions(
-                    system,
-                    count,
-                    roundTrip,
-                    jitter,
-                    SimulateCommand.parsePercent(loss),
-                    diskDelay,
-                    settings,
-                    Optional.ofNullable(binary),
-                    Optional.empty(),
-                    plugins());
-            if (!settings.isEmpty()) {
-                var unused = requested.create(Map.of()); // rejects unknown settings
-            }
-            return hosts.isEmpty() ? requested : requested.measuredOn(hosts);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+        Conditions requested = new Conditions(
+                name,
+                topology.resolve(nodes, members.orElse(Math.max(3, hosts.size())), roundTrip.orElse(Duration.ZERO)),
+                jitter,
+                SimulateCommand.parsePercent(loss),
+                diskDelay,
+                false,
+                settings,
+                Optional.ofNullable(binary),
+                Optional.empty(),
+                plugins());
+        RunConfiguration.checkHosts(plugins(), plugins().environment(environment), hosts, requested.nodes());
+        if (!settings.isEmpty() || binary != null) {
+            var unused = requested.create(Map.of()); // rejects unknown settings and binaries
         }
-    }
-
-    private static SessionCheck session(
-            Conditions conditions, Timeouts timeouts, Duration session, Duration requiredPause) {
-        try {
-            return new SessionCheck(conditions, timeouts, session, requiredPause);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private int tune(TunePlan plan, Path newDirectory, PrintWriter progress, PrintWriter out) throws IOException {
-        Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
-        interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
-        Path directory = interrupted.orElse(newDirectory);
-        String machine = machineNote(plan.conditions());
-        plan.save(directory);
-        Tuning tuning = new Tuning(plan.conditions(), plan.pause(), plan.way(), budget, directory, seed, line -> {
-            progress.println(line);
-            progress.flush();
-        });
-        Recommendation recommendation;
-        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-            recommendation = tuning.run();
-        }
-        TuneReport report = new TuneReport(recommendation, plan.way(), plan.software(), machine);
-        Path page = directory.resolve("tune.html");
-        Files.writeString(page, report.page());
-        Files.writeString(directory.resolve(RESULT), report.json());
-        out.print(json ? report.json() : "\n" + report.text() + "\npage    " + page + "\n");
-        out.flush();
-        return ExitCode.of(recommendation.verdict()).number();
+        return requested;
     }
 
     private static String machineNote(Conditions conditions) {
@@ -361,25 +507,6 @@ public final class TuneCommand extends Subcommand {
                         Formats.count(processors, "processor"));
     }
 
-    /**
-     * Returns why no candidate timeouts tolerate the leader pause without an election, which makes a search pointless;
-     * empty if some may.
-     */
-    private Optional<String> intolerable(
-            Conditions conditions, Duration pauseToTolerate, Way leaderFault, Optional<LogSummary> log) {
-        return Grid.exceededPauseLimit(conditions, pauseToTolerate, leaderFault, seed)
-                .map(limit -> "No setting in the search range tolerates a pause of " + Timeouts.format(pauseToTolerate)
-                        + "; the limit is " + Timeouts.format(limit) + " (simulated)."
-                        + (conditions.system().equals("ratis") && pauseToTolerate.compareTo(RATIS_CLOSE_THRESHOLD) > 0
-                                ? " By default, Apache Ratis also shuts down after a pause of more than 60 s."
-                                : "")
-                        + log.flatMap(summary -> summary.longestPauseWithin(limit))
-                                .map(next -> " Accept an election for such a pause, and tune for the longest logged one"
-                                        + " within the limit, " + Timeouts.format(next) + ": --pause " + next.toMillis()
-                                        + "ms")
-                                .orElse(" Accept an election for such a pause, and set a shorter --pause."));
-    }
-
     /** Reports a verdict that needed no measurement and returns its exit code. */
     private int reportWithoutMeasuring(Verdict verdict, String reason, PrintWriter out) {
         out.println(
@@ -388,43 +515,5 @@ public final class TuneCommand extends Subcommand {
                         : "\n" + verdict.id().toUpperCase(Locale.ROOT) + "  " + reason);
         out.flush();
         return ExitCode.of(verdict).number();
-    }
-
-    /**
-     * The parsed value of {@code --check}.
-     *
-     * @param session the session timeout; if present, it is checked instead of the heartbeat and election timeout
-     */
-    record CheckArgument(Timeouts timeouts, Optional<Duration> session) {}
-
-    /** Parses {@code heartbeat=100ms,election-timeout=1s} or {@code session-timeout=5s}, or all three. */
-    static CheckArgument parseCheck(String text) {
-        Map<String, Duration> values = new LinkedHashMap<>();
-        for (String part : text.split(",")) {
-            String[] sides = part.strip().split("=", 2);
-            Optional<Duration> time = sides.length == 2 ? Durations.parse(sides[1]) : Optional.empty();
-            if (time.isEmpty() || time.get().isNegative() || time.get().isZero()) {
-                throw malformedCheck(text);
-            }
-            if (time.get().toNanosPart() % 1_000_000 != 0) {
-                throw new UsageException("--check (" + text + "): " + sides[0] + " must be whole milliseconds");
-            }
-            values.put(sides[0], time.get());
-        }
-        Optional<Duration> session = Optional.ofNullable(values.remove("session-timeout"));
-        if (session.isPresent() && values.isEmpty()) {
-            return new CheckArgument(ETCD_DEFAULTS, session);
-        }
-        Duration heartbeat = values.remove("heartbeat");
-        Duration election = values.remove("election-timeout");
-        if (heartbeat == null || election == null || !values.isEmpty()) {
-            throw malformedCheck(text);
-        }
-        return new CheckArgument(new Timeouts(heartbeat, election), session);
-    }
-
-    private static UsageException malformedCheck(String text) {
-        return new UsageException(
-                "--check (" + text + ") must look like heartbeat=100ms,election-timeout=1s or session-timeout=5s");
     }
 }

@@ -1,5 +1,7 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.harness.simulation.StallForecast;
+import io.schism.harness.tuning.Advice;
 import io.schism.harness.tuning.Distribution;
 import io.schism.harness.tuning.Forecast;
 import io.schism.harness.tuning.Measurement;
@@ -57,6 +59,15 @@ final class TuneJson {
         object.put("failoverP90Ms", millis(simulated.p90()));
         object.put("toleratedPauseMs", millis(simulated.toleratedPause()));
         object.put("works", simulated.works());
+        return object;
+    }
+
+    static Map<String, @Nullable Object> of(Advice.Option option) {
+        Map<String, @Nullable Object> object = of(option.forecast());
+        object.put("electionsPerDay", option.day().map(StallForecast::elections).orElse(null));
+        object.put(
+                "unavailableSecondsPerDay",
+                option.day().map(StallForecast::unavailableSeconds).orElse(null));
         return object;
     }
 

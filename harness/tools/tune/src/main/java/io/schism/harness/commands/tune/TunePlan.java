@@ -2,6 +2,7 @@ package io.schism.harness.commands.tune;
 
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.tuning.Conditions;
+import io.schism.harness.tuning.Goals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * The inputs of a {@code schism tune} search. They are stored in the search's directory, so that the same command can
  * resume the search.
  */
-record TunePlan(Conditions conditions, String software, Duration pause, Way way, Duration budget, long seed) {
+record TunePlan(Conditions conditions, String software, Goals goals, Way way, Duration budget, long seed) {
     private static final String NAME = "plan.txt";
 
     /** Returns the newest subdirectory that holds an unfinished search with the same inputs. */
@@ -44,7 +45,7 @@ record TunePlan(Conditions conditions, String software, Duration pause, Way way,
     }
 
     private String text() {
-        return List.of(conditions.describeRequest(), software, pause, way, budget, seed)
+        return List.of(conditions.describeRequest(), software, goals, way, budget, seed)
                 .toString();
     }
 }

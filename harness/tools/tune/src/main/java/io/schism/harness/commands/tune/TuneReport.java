@@ -3,15 +3,17 @@ package io.schism.harness.commands.tune;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.simulation.StallForecast;
+import io.schism.harness.system.timeouts.TimeoutModel.Snippet;
+import io.schism.harness.system.timeouts.Timeouts;
+import io.schism.harness.tuning.Advice;
+import io.schism.harness.tuning.Advice.Decision;
 import io.schism.harness.tuning.Check;
 import io.schism.harness.tuning.Conditions;
 import io.schism.harness.tuning.Distribution;
 import io.schism.harness.tuning.Forecast;
 import io.schism.harness.tuning.Measurement;
-import io.schism.harness.tuning.Measurement.Failover;
 import io.schism.harness.tuning.Recommendation;
-import io.schism.harness.tuning.RuleOfThumb;
-import io.schism.harness.tuning.Timeouts;
 import io.schism.results.page.Page;
 import io.schism.results.store.Json;
 import java.time.Duration;
@@ -21,48 +23,103 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Renders the result of {@code schism tune} as text, HTML or JSON.
- *
- * @param software the name and version of the measured system
- * @param machine a note about the test machine, or empty
- */
-record TuneReport(Recommendation recommendation, Way way, String software, String machine) {
+/** Renders the result of {@code schism tune} as text, HTML or JSON: a decision, then its evidence. */
+final class TuneReport {
     /** The minimum sample size for p90 failover time. With fewer failovers, p90 is just the maximum. */
     private static final int MIN_SAMPLES_FOR_P90 = 10;
 
-    /** Configuration lines that the user can copy. */
-    record Flags(String name, String text) {}
+    /** A titled list of sentences. */
+    record Section(String title, List<String> items) {}
 
-    /** A table row for one measured setting. */
-    record Row(
-            String timeouts,
-            boolean chosen,
-            boolean isDefault,
-            boolean rejected,
-            int failovers,
-            String median,
-            String medianInterval,
-            String p90,
-            String p90Interval,
-            String simulated,
-            String detected,
-            String elected,
-            String pauses,
-            int spuriousElections) {}
+    private final Recommendation recommendation;
+    private final Advice advice;
+    private final Conditions conditions;
+    private final Way way;
+    private final String software;
+    private final Verdict verdict;
+    private final Optional<String> withheld;
+    private final String headline;
+    private final List<String> reasons = new ArrayList<>();
+    private final List<String> diagnosis;
+    private final Optional<StallForecast> predicted;
+    private final List<Table> tables = new ArrayList<>();
+    private final List<Section> notes;
+
+    /**
+     * Prepares the report, which takes some further simulations.
+     *
+     * @param software the name of the system, with its version if it was measured
+     * @param machine a note about the test machine, or empty
+     */
+    TuneReport(Recommendation recommendation, Diagnosis observed, Way way, String software, String machine) {
+        this.recommendation = recommendation;
+        this.way = way;
+        this.software = software;
+        advice = recommendation.advice();
+        conditions = recommendation.conditions();
+        AdviceText text = new AdviceText(recommendation);
+        predicted = observed.span()
+                .flatMap(span ->
+                        recommendation.advisor().forecast(advice.current().timeouts(), span));
+        Optional<String> objection = observed.objection(predicted);
+        verdict = recommendation.verdict().and(objection.isPresent() ? Verdict.UNKNOWN : Verdict.VALID);
+        withheld = recommendation
+                .confirmation()
+                .filter(Measurement::violatesConsistency)
+                .map(measured -> describeConsistency(List.of(measured)))
+                .or(() -> objection
+                        .filter(reason -> advice.decision() == Decision.KEEP
+                                || (advice.decision() == Decision.CHANGE && !observed.stallsDominate()))
+                        .map(reason -> "No setting can be approved: " + reason));
+        headline = withheld.orElseGet(text::decision);
+        if (withheld.isEmpty()) {
+            reasons.addAll(text.reasons());
+            objection.ifPresent(reason -> reasons.add("This is not the whole cause: " + reason));
+            reasons.addAll(confirmation());
+        }
+        diagnosis = new ArrayList<>(observed.sentences());
+        predicted.ifPresent(forecast -> observed.needlessElections()
+                .ifPresent(seen -> diagnosis.add("From the stalls alone, the simulation predicts "
+                        + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " elections in that time; "
+                        + Formats.count(seen) + " happened.")));
+        observed.metricsTable().ifPresent(tables::add);
+        tables.addAll(text.tables());
+        if (!measurements().isEmpty()) {
+            tables.add(measuredTable());
+        }
+        List<String> caveats = new ArrayList<>(text.caveats(observed));
+        caveats.add(conditions() + (machine.isEmpty() ? "" : " " + machine));
+        notes = Stream.of(
+                        new Section("What it costs", withheld.isEmpty() ? text.costs() : List.of()),
+                        new Section(
+                                "Rules of thumb under these conditions (simulated)",
+                                recommendation.rules().stream()
+                                        .map(rule -> rule.rule() + ". " + rule.outcome())
+                                        .toList()),
+                        new Section("Basis", caveats))
+                .filter(section -> !section.items().isEmpty())
+                .toList();
+    }
+
+    Verdict verdict() {
+        return verdict;
+    }
 
     /**
      * Summarizes the measurement of one setting.
      *
+     * @param setting the description of its timeouts
      * @param software the name and version of the measured system
      */
-    static String summarize(Measurement measured, String software) {
+    static String summarize(Measurement measured, String setting, String software) {
         Distribution outages = measured.outages();
         int lost = outages.count();
-        String text = "With " + measured.timeouts() + " and pre-vote, failover takes about "
+        String text = "With " + setting + " and pre-vote, failover takes about "
                 + Timeouts.format(outages.median())
                 + (lost < MIN_SAMPLES_FOR_P90
                         ? " (max " + Timeouts.format(outages.max()) + ")"
@@ -116,190 +173,126 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
                 .orElse(text + "linearizable.");
     }
 
-    /** Summarizes the recommendation in a few sentences. */
-    String conclusion() {
-        if (recommendation.chosen().isEmpty()) {
-            return "No simulated setting tolerates pauses of " + Timeouts.format(recommendation.pause())
-                    + " plus a 10% margin under these conditions.";
+    /** Returns the sentences on what a real cluster showed of the recommended setting. */
+    private List<String> confirmation() {
+        if (recommendation.measured().isEmpty()) {
+            return List.of("This advice is simulated."
+                    + (advice.decision() == Decision.FIX_STALLS ? "" : " Add --confirm to test it on a real cluster."));
         }
-        Forecast chosen = recommendation.chosen().get();
         Optional<Measurement> confirmation = recommendation.confirmation();
         if (confirmation.isEmpty()) {
-            return "With " + chosen.timeouts() + " and pre-vote, failover would take about "
-                    + Timeouts.format(chosen.median())
-                    + ". This is only simulated, because the time ran out; increase --budget.";
+            return List.of("This is only simulated, because the time ran out; increase --budget.");
         }
         Measurement measured = confirmation.get();
-        if (measured.violatesConsistency()) {
-            return describeConsistency(List.of(measured)) + " No safer setting was confirmed within the budget.";
-        }
         List<String> sentences = new ArrayList<>();
-        sentences.add(summarize(measured, software));
-        pauses(measured, recommendation.pause(), chosen).ifPresent(sentences::add);
+        sentences.add(summarize(measured, conditions.describe(measured.timeouts()), software));
+        pauses(measured, advice.stall(), advice.proposed()).ifPresent(sentences::add);
+        if (measured.pausesWithElection() > 0) {
+            sentences.add("The simulation predicts none, so this machine probably adds its own pauses.");
+        }
         measured.problem()
                 .ifPresent(problem ->
                         sentences.add("This is not confirmed, because the measurement was aborted: " + problem + "."));
         if (measured.lost().size() < Check.MIN_FAILOVERS) {
             sentences.add("The sample is too small to confirm the setting; increase --budget.");
         }
-        if (chosen.timeouts().equals(recommendation.conditions().defaultTimeouts())) {
-            sentences.add("This is the default.");
-        } else {
-            recommendation
-                    .defaultMeasurement()
-                    .ifPresent(usual -> sentences.add(comparison("The default, " + usual.timeouts() + ",", usual)));
-        }
-        recommendation
-                .fasterAlternative()
-                .ifPresent(other -> sentences.add(comparison(other.timeouts().toString(), other)));
-        return String.join(" ", sentences);
+        return sentences;
     }
 
-    private String comparison(String name, Measurement other) {
-        String text = name + " fails over in " + Timeouts.format(other.outages().median());
-        if (other.violatesConsistency()) {
-            return text + ", but the cluster violated linearizability.";
-        }
-        if (other.pauses() == 0) {
-            return text + ".";
-        }
-        String pauses = Formats.count(other.pauses(), "such pause");
-        if (other.pausesWithElection() > 0) {
-            return text + ", but " + other.pausesWithElection() + " of " + pauses + " caused an election.";
-        }
-        boolean simulated = recommendation
-                .grid()
-                .at(other.timeouts())
-                .filter(each -> each.toleratedPause().compareTo(recommendation.pause()) < 0)
-                .isPresent();
-        return text + "; none of " + pauses + " caused an election"
-                + (simulated ? " here, but in the simulation some do." : ".");
+    /** Returns the ways to configure the recommended setting; empty if nothing is to change. */
+    private List<Snippet> snippets() {
+        return withheld.isEmpty() && advice.decision() == Decision.CHANGE
+                ? conditions.timeouts().configuration(advice.proposed().timeouts())
+                : List.of();
     }
 
-    private Optional<Forecast> recommended() {
-        return recommendation.chosen().filter(best -> recommendation.verdict() != Verdict.INVALID);
+    private String label() {
+        return withheld.isPresent()
+                ? verdict.name()
+                : advice.decision() == Decision.FIX_STALLS
+                        ? "FIX"
+                        : advice.decision().name();
     }
 
-    /** Returns the configuration for the recommended setting; empty if there is none. */
-    List<Flags> flags() {
-        return recommended().map(Forecast::timeouts).stream()
-                .map(best -> {
-                    long heartbeat = best.heartbeat().toMillis();
-                    long election = best.election().toMillis();
-                    return recommendation.conditions().system().equals("etcd")
-                            ? new Flags(
-                                    "etcd",
-                                    "--heartbeat-interval=" + heartbeat + " --election-timeout=" + election
-                                            + " --pre-vote=true")
-                            // An idle Ratis leader sends a heartbeat every half of the minimum timeout.
-                            : new Flags(
-                                    "Apache Ratis",
-                                    "raft.server.rpc.timeout.min=" + 2 * heartbeat + "ms\nraft.server.rpc.timeout.max="
-                                            + election + "ms\nraft.server.leaderelection.leader.step-down.wait-time="
-                                            + election + "ms");
-                })
-                .toList();
-    }
-
-    String text() {
-        StringBuilder text = new StringBuilder(conclusion()).append("\n\n");
-        flags().forEach(each -> text.append(each.name())
-                .append("\n  ")
-                .append(each.text().replace("\n", "\n  "))
-                .append("\n"));
-        text.append("\n").append(conditions()).append("\n\nmeasured (p50 and p90, with 95% confidence intervals)\n");
-        for (Row row : rows()) {
-            text.append(String.format(
-                    Locale.ROOT,
-                    "  %-16s %s (%s), %s (%s); %s; pauses with an election: %s; simulated %s%s%s%n",
-                    row.timeouts(),
-                    row.median(),
-                    row.medianInterval(),
-                    row.p90(),
-                    row.p90Interval(),
-                    Formats.count(row.failovers(), "failover"),
-                    row.pauses(),
-                    row.simulated(),
-                    row.isDefault() ? "  <- the default" : "",
-                    row.rejected() ? "  <- REJECTED" : row.chosen() ? "  <- chosen" : ""));
+    /**
+     * Formats the report for the console.
+     *
+     * @param format the id of the configuration snippet to print; empty for the first
+     */
+    String text(Optional<String> format) {
+        List<String> blocks = new ArrayList<>();
+        blocks.add(label() + "  " + headline + "\n" + String.join("\n", reasons).indent(2));
+        if (!diagnosis.isEmpty()) {
+            blocks.add("Diagnosis\n" + String.join("\n", diagnosis).indent(2));
         }
-        if (!recommendation.rules().isEmpty()) {
-            text.append("\nrules of thumb under these conditions (simulated)\n");
-            recommendation
-                    .rules()
-                    .forEach(rule -> text.append("  ")
-                            .append(rule.rule())
-                            .append(". ")
-                            .append(rule.outcome())
-                            .append("\n"));
-        }
-        return text.toString();
+        tables.forEach(table -> blocks.add(table.text()));
+        String others = snippets().stream().map(Snippet::id).collect(Collectors.joining("|"));
+        snippets().stream()
+                .filter(snippet -> format.map(snippet.id()::equals).orElse(true))
+                .findFirst()
+                .ifPresent(snippet ->
+                        blocks.add(snippet.title() + (others.contains("|") ? " (--format " + others + ")" : "") + "\n"
+                                + snippet.text().indent(2)));
+        notes.forEach(section -> blocks.add(
+                section.title() + "\n" + String.join("\n", section.items()).indent(2)));
+        return String.join("\n", blocks);
     }
 
     private String conditions() {
-        Conditions conditions = recommendation.conditions();
-        return software + ", " + conditions.nodes() + " nodes on "
-                + (conditions.machines().isEmpty() ? "one machine" : conditions.location()) + ", round trip "
-                + Timeouts.format(conditions.roundTrip())
+        boolean real = !recommendation.measured().isEmpty();
+        return software + ", " + conditions.nodes() + " nodes"
+                + (!real ? "" : " on " + (conditions.machines().isEmpty() ? "one machine" : conditions.location()))
+                + ", " + conditions.topology()
                 + (conditions.jitter().isZero() ? "" : " and " + Timeouts.format(conditions.jitter()) + " of jitter")
                 + (conditions.loss() == 0
                         ? ""
                         : String.format(Locale.ROOT, ", %.2f%% loss", conditions.loss() * 100)
-                                + (conditions.lossIsSimulated() ? " (only simulated)" : ""))
+                                + (real && conditions.lossIsSimulated() ? " (only simulated)" : ""))
                 + (conditions.diskDelay().isZero()
                         ? ""
                         : ", extra fsync latency " + Timeouts.format(conditions.diskDelay())
-                                + (conditions.diskIsSimulated() ? " (only simulated)" : ""))
-                + ". " + Formats.count(recommendation.grid().settings().size(), "setting")
-                + " simulated, calibrated with "
-                + Formats.count(recommendation.measured().get(0).lost().size(), "failover") + ". "
-                + describeConsistency(recommendation.measured().stream()
-                        // Omit a consistency violation of the recommended setting, which the summary already reports.
-                        .filter(each -> !each.isEmpty()
-                                && !(each.violatesConsistency()
-                                        && recommendation
-                                                .confirmation()
-                                                .filter(each::equals)
-                                                .isPresent()))
-                        .toList())
-                + (machine.isEmpty() ? "" : " " + machine);
+                                + (real && conditions.diskIsSimulated() ? " (only simulated)" : ""))
+                + ". " + Formats.count(advice.grid().settings().size(), "setting") + " simulated with pre-vote"
+                + (!real
+                        ? "."
+                        : ", calibrated with "
+                                + Formats.count(
+                                        recommendation.measured().get(0).lost().size(), "failover") + ". "
+                                + describeConsistency(measurements()));
     }
 
-    private List<Row> rows() {
+    private List<Measurement> measurements() {
         return recommendation.measured().stream()
                 .filter(each -> !each.isEmpty())
-                .map(this::row)
                 .toList();
     }
 
-    private Row row(Measurement measured) {
-        Distribution outages = measured.outages();
-        Optional<Forecast> simulated = recommendation.grid().at(measured.timeouts());
-        boolean chosen = recommendation
-                .confirmation()
-                .filter(each -> each.equals(measured))
-                .isPresent();
-        return new Row(
-                measured.timeouts().toString(),
-                chosen,
-                measured.timeouts().equals(recommendation.conditions().defaultTimeouts()),
-                measured.violatesConsistency(),
-                outages.count(),
-                Timeouts.format(outages.median()),
-                outages.interval(50).toString(),
-                Timeouts.format(outages.percentile(90)),
-                outages.interval(90).toString(),
-                simulated
-                        .map(each -> Timeouts.format(each.median()) + ", " + Timeouts.format(each.p90()))
-                        .orElse("not simulated"),
-                time(measured, Failover::detection),
-                time(measured, Failover::elected),
-                measured.pauses() == 0 ? "not tested" : measured.pausesWithElection() + " of " + measured.pauses(),
-                measured.spuriousElections());
+    private Table measuredTable() {
+        String fault =
+                switch (way) {
+                    case KILL -> "killed";
+                    case PARTITION -> "isolated";
+                    case PAUSE -> "paused";
+                    case TERMINATE -> "stopped gracefully";
+                };
+        return Table.of(
+                "Measured (leader " + fault + ", with 95% confidence intervals)",
+                List.of("setting", "failovers", "failover p50", "p90", "stalls with an election", ""),
+                measurements().stream()
+                        .map(measured -> List.of(
+                                conditions.describe(measured.timeouts()),
+                                Formats.count(measured.lost().size()),
+                                percentile(measured, 50),
+                                percentile(measured, 90),
+                                measured.pauses() == 0
+                                        ? "not tested"
+                                        : measured.pausesWithElection() + " of " + measured.pauses(),
+                                measured.violatesConsistency() ? "REJECTED" : "")));
     }
 
-    private static String time(Measurement measured, Function<Failover, Optional<Duration>> time) {
-        return measured.median(time).map(Timeouts::format).orElse("unknown");
+    private static String percentile(Measurement measured, int percent) {
+        Distribution outages = measured.outages();
+        return Timeouts.format(outages.percentile(percent)) + " (" + outages.interval(percent) + ")";
     }
 
     String json() {
@@ -307,75 +300,63 @@ record TuneReport(Recommendation recommendation, Way way, String software, Strin
     }
 
     private Map<String, @Nullable Object> data() {
+        boolean recommends = withheld.isEmpty() && advice.decision() != Decision.FIX_STALLS;
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
-        data.put("verdict", recommendation.verdict().id());
-        data.put("reason", conclusion());
+        data.put("verdict", verdict.id());
+        data.put("decision", withheld.isPresent() ? null : id(advice.decision()));
+        data.put("decisionReason", withheld.isPresent() ? null : id(advice.reason()));
+        data.put("reason", (headline + " " + String.join(" ", reasons)).strip());
+        data.put("simulatedOnly", recommendation.measured().isEmpty());
+        data.put("diagnosis", diagnosis);
+        data.put("predictedElections", predicted.map(StallForecast::elections).orElse(null));
         data.put("software", software);
         data.put("conditions", conditions());
-        data.put("pauseMs", TuneJson.millis(recommendation.pause()));
-        data.put("chosen", recommended().map(TuneJson::of).orElse(null));
+        data.put("pauseMs", TuneJson.millis(advice.stall()));
+        data.put("requiredPauseMs", TuneJson.millis(advice.required()));
+        data.put("current", TuneJson.of(advice.current()));
+        data.put("chosen", recommends ? TuneJson.of(advice.proposed()) : null);
+        data.put("options", advice.options().stream().map(TuneJson::of).toList());
         data.put(
                 "flags",
-                flags().stream()
-                        .map(each -> Map.of("for", each.name(), "text", each.text()))
+                snippets().stream()
+                        .map(each ->
+                                new TreeMap<>(Map.of("format", each.id(), "for", each.title(), "text", each.text())))
                         .toList());
-        data.put(
-                "measured",
-                recommendation.measured().stream()
-                        .filter(each -> !each.isEmpty())
-                        .map(TuneJson::of)
-                        .toList());
-        data.put(
-                "front",
-                recommendation.grid().paretoFront().stream().map(TuneJson::of).toList());
-        data.put(
-                "settings",
-                recommendation.grid().settings().stream().map(TuneJson::of).toList());
-        data.put(
-                "rules",
-                recommendation.rules().stream()
-                        .map(rule -> Map.of("rule", rule.rule(), "outcome", rule.outcome()))
-                        .toList());
+        data.put("measured", measurements().stream().map(TuneJson::of).toList());
+        data.put("front", advice.grid().paretoFront().stream().map(TuneJson::of).toList());
+        data.put("settings", advice.grid().settings().stream().map(TuneJson::of).toList());
+        data.put("rules", recommendation.rules());
         return data;
+    }
+
+    private static String id(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** The template's view model. */
     private record Model(
             String verdict,
-            String setting,
+            String label,
             String title,
             String summary,
-            String conditions,
-            String method,
-            String pause,
-            List<Flags> flags,
-            List<Row> measured,
-            List<RuleOfThumb> rules) {}
+            List<String> diagnosis,
+            List<Table> tables,
+            List<Snippet> snippets,
+            List<Section> notes,
+            String pause) {}
 
     /** Renders {@code tune.html}, a self-contained page. */
     String page() {
-        Verdict verdict = recommendation.verdict();
-        String word = recommended().map(best -> best.timeouts().toString()).orElse("none");
-        String how =
-                switch (way) {
-                    case KILL -> "The leader was killed.";
-                    case PARTITION -> "The leader was isolated from all nodes and clients.";
-                    case TERMINATE -> "The leader was stopped with SIGTERM.";
-                    case PAUSE -> "The leader's process was paused.";
-                };
         Model model = new Model(
                 verdict.id(),
-                word,
-                "Heartbeat and election timeout" + (verdict == Verdict.UNKNOWN ? " (not confirmed)" : ""),
-                conclusion(),
-                conditions(),
-                how
-                        + " Clients wrote continuously through every node. A failover ends when the first write sent after"
-                        + " the fault succeeds. The first row was used to calibrate the simulation.",
-                Timeouts.format(recommendation.pause()),
-                flags(),
-                rows(),
-                recommendation.rules());
-        return Page.withTimeouts("Timeouts: " + word, "tune", model, data());
+                label().toLowerCase(Locale.ROOT),
+                headline,
+                String.join(" ", reasons),
+                diagnosis,
+                tables,
+                snippets(),
+                notes,
+                Timeouts.format(advice.required()));
+        return Page.withTimeouts("Timeouts: " + headline, "tune", model, data());
     }
 }

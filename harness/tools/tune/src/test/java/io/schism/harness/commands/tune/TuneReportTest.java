@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.timeouts.Timeouts;
+import io.schism.harness.tuning.Advice;
+import io.schism.harness.tuning.Advisor;
 import io.schism.harness.tuning.Check;
 import io.schism.harness.tuning.Conditions;
 import io.schism.harness.tuning.Forecast;
+import io.schism.harness.tuning.Goals;
 import io.schism.harness.tuning.Grid;
 import io.schism.harness.tuning.Measurement;
 import io.schism.harness.tuning.Measurement.Consistency;
 import io.schism.harness.tuning.Measurement.Failover;
 import io.schism.harness.tuning.Recommendation;
-import io.schism.harness.tuning.Timeouts;
+import io.schism.harness.tuning.StallProfile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,22 +30,24 @@ class TuneReportTest {
     private static final Timeouts TOO_FAST = new Timeouts(Duration.ofMillis(20), Duration.ofMillis(200));
 
     @Test
-    void startsWithRecommendationAndComparesAlternatives() {
-        String text = report("etcd").text();
-
-        assertThat(text)
-                .startsWith("With 50 ms/500 ms and pre-vote, failover takes about 700 ms (p90 700 ms). Measured on 40"
-                        + " failovers of the system 1.2.3. A leader pause of 400 ms caused no election in 40 trials; in the"
-                        + " simulation, pauses up to 450 ms cause none. The default, 100 ms/1 s, fails over in 1.3 s."
-                        + " 20 ms/200 ms fails over in 300 ms, but the cluster violated linearizability.");
+    void startsWithTheDecisionAndWhatWasMeasured() {
+        assertThat(text(report("etcd")))
+                .startsWith("CHANGE  Change to 50 ms/500 ms.\n")
+                .contains(
+                        "With 50 ms/500 ms and pre-vote, failover takes about 700 ms (p90 700 ms). Measured on 40"
+                                + " failovers of the system 1.2.3.",
+                        "A leader pause of 400 ms caused no election in 40 trials; in the simulation, pauses up to"
+                                + " 450 ms cause none.",
+                        "All members need the same values");
     }
 
     @Test
     void writesFlagsForTheSystemThatWasMeasured() {
-        assertThat(report("etcd").text())
+        assertThat(text(report("etcd")))
                 .contains("--heartbeat-interval=50 --election-timeout=500 --pre-vote=true")
                 .doesNotContain("raft.server");
-        assertThat(report("ratis").text())
+        assertThat(text(report("ratis")))
+                .startsWith("CHANGE  Change to min 100 ms/max 500 ms.")
                 .contains("raft.server.rpc.timeout.min=100ms\n  raft.server.rpc.timeout.max=500ms\n"
                         + "  raft.server.leaderelection.leader.step-down.wait-time=500ms")
                 .doesNotContain("--heartbeat-interval");
@@ -51,16 +57,16 @@ class TuneReportTest {
     void marksSettingsWithoutPauseTrials() {
         TuneReport report = report("etcd");
 
-        assertThat(report.text())
-                .containsPattern("100 ms/1 s .* pauses with an election: not tested;.*<- the default")
-                .containsPattern("50 ms/500 ms .* pauses with an election: 0 of 40;.*<- chosen");
-        assertThat(report.page()).contains("(the default)", ">not tested<");
+        assertThat(text(report))
+                .containsPattern("100 ms/1 s +30 +1.3 s .* not tested")
+                .containsPattern("50 ms/500 ms +40 +700 ms .* 0 of 40");
+        assertThat(report.page()).contains(">not tested<");
         assertThat(report.json()).contains("\"pauses\":0,\"pausesWithElection\":null");
     }
 
     @Test
     void reportsMaximumWhenFailoversAreFew() {
-        assertThat(TuneReport.summarize(measured(CHOSEN, 3, 700, 0, 0), "etcd 3.5.16"))
+        assertThat(TuneReport.summarize(measured(CHOSEN, 3, 700, 0, 0), CHOSEN.toString(), "etcd 3.5.16"))
                 .isEqualTo("With 50 ms/500 ms and pre-vote, failover takes about 700 ms (max 700 ms)."
                         + " Measured on only 3 failovers of etcd 3.5.16.");
     }
@@ -68,7 +74,7 @@ class TuneReportTest {
     @Test
     void rendersSelfContainedPage() {
         assertThat(report("etcd").page())
-                .contains("50 ms/500 ms", "data-tune=\"front\"", "40 failovers")
+                .contains("50 ms/500 ms", "data-tune=\"front\"", "40 failovers", "ETCD_HEARTBEAT_INTERVAL")
                 .doesNotContain("src=\"http");
     }
 
@@ -77,42 +83,24 @@ class TuneReportTest {
         String rejection =
                 "20 ms/200 ms is rejected: the cluster violated linearizability: read 3 on key 1 cannot be explained.";
 
-        assertThat(report("etcd").text()).contains(rejection, "<- REJECTED");
-        assertThat(report("etcd").page()).contains(rejection, ">rejected</strong>");
+        assertThat(text(report("etcd"))).contains(rejection, "REJECTED");
+        assertThat(report("etcd").page()).contains(rejection, ">REJECTED<");
     }
 
     @Test
     void explainsUnconfirmedRecommendation() {
-        Recommendation baseline = report("etcd").recommendation();
-        Recommendation tooFast = new Recommendation(
-                baseline.conditions(),
-                baseline.pause(),
-                baseline.disk(),
-                baseline.grid(),
-                baseline.chosen(),
-                List.of(measured(DEFAULTS, 30, 1300, 0, 0), measured(CHOSEN, 3, 700, 3, 0)),
-                List.of());
+        TuneReport report = report("etcd", CHOSEN, measured(DEFAULTS, 30, 1300, 0, 0), measured(CHOSEN, 3, 700, 3, 0));
 
-        assertThat(tooFast.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(new TuneReport(tooFast, Way.KILL, "the system 1.2.3", "").conclusion())
-                .contains("The sample is too small to confirm the setting; increase --budget.");
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(text(report)).contains("The sample is too small to confirm the setting; increase --budget.");
     }
 
     @Test
     void omitsFlagsForRejectedSetting() {
-        Recommendation baseline = report("etcd").recommendation();
-        Recommendation rejected = new Recommendation(
-                baseline.conditions(),
-                baseline.pause(),
-                baseline.disk(),
-                baseline.grid(),
-                Optional.of(baseline.grid().settings().get(0)),
-                baseline.measured(),
-                List.of());
+        TuneReport report =
+                report("etcd", TOO_FAST, measured(DEFAULTS, 30, 1300, 0, 0), measured(TOO_FAST, 12, 300, 12, 9));
 
-        assertThat(new TuneReport(rejected, Way.KILL, "the system 1.2.3", "").text())
-                .startsWith("20 ms/200 ms is rejected")
-                .doesNotContain("--heartbeat-interval");
+        assertThat(text(report)).startsWith("INVALID  20 ms/200 ms is rejected").doesNotContain("--heartbeat-interval");
     }
 
     @Test
@@ -131,24 +119,42 @@ class TuneReportTest {
                         + " 450 ms cause none.");
     }
 
+    private static String text(TuneReport report) {
+        return report.text(Optional.empty());
+    }
+
     private static TuneReport report(String system) {
+        return report(
+                system,
+                CHOSEN,
+                measured(DEFAULTS, 30, 1300, 0, 0),
+                measured(CHOSEN, 40, 700, 40, 0),
+                measured(TOO_FAST, 12, 300, 12, 9));
+    }
+
+    private static TuneReport report(String system, Timeouts proposed, Measurement... measured) {
         Conditions conditions = new Conditions(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Duration pause = Duration.ofMillis(400);
+        Forecast current =
+                new Forecast(DEFAULTS, Duration.ofMillis(1250), Duration.ofMillis(1700), Duration.ofMillis(820), true);
         Forecast chosen =
-                new Forecast(CHOSEN, Duration.ofMillis(680), Duration.ofMillis(900), Duration.ofMillis(450), true);
-        Forecast tooFast =
-                new Forecast(TOO_FAST, Duration.ofMillis(280), Duration.ofMillis(400), Duration.ofMillis(180), true);
-        Recommendation recommendation = new Recommendation(
-                conditions,
-                Duration.ofMillis(400),
-                Duration.ofMillis(2),
-                new Grid(List.of(tooFast, chosen)),
-                Optional.of(chosen),
-                List.of(
-                        measured(DEFAULTS, 30, 1300, 0, 0),
-                        measured(CHOSEN, 40, 700, 40, 0),
-                        measured(TOO_FAST, 12, 300, 12, 9)),
-                List.of());
-        return new TuneReport(recommendation, Way.KILL, "the system 1.2.3", "");
+                new Forecast(proposed, Duration.ofMillis(680), Duration.ofMillis(900), Duration.ofMillis(450), true);
+        Goals goals = new Goals(DEFAULTS, StallProfile.ofPause(pause), true, 1, Goals.DEFAULT_MAX_OUTAGE);
+        Advice advice = new Advice(
+                goals,
+                Advice.Reason.FASTER_FAILOVER,
+                current,
+                chosen,
+                pause,
+                List.of(),
+                new Grid(List.of(chosen, current)));
+        Advisor advisor = new Advisor(conditions, goals, Way.KILL, Duration.ofMillis(2), 1);
+        return new TuneReport(
+                new Recommendation(conditions, advisor, advice, List.of(measured), List.of()),
+                new Diagnosis(Optional.empty(), Optional.empty()),
+                Way.KILL,
+                "the system 1.2.3",
+                "");
     }
 
     private static Measurement measured(Timeouts timeouts, int failovers, int outage, int pauses, int elections) {

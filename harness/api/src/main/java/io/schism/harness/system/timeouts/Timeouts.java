@@ -1,4 +1,4 @@
-package io.schism.harness.tuning;
+package io.schism.harness.system.timeouts;
 
 import io.schism.checkers.Formats;
 import java.time.Duration;
@@ -7,7 +7,7 @@ import java.time.Duration;
  * A heartbeat interval and an election timeout.
  *
  * @param heartbeat the leader's heartbeat interval
- * @param election the configured election timeout: a follower's minimum wait in etcd, its maximum in Apache Ratis
+ * @param election the configured election timeout; {@link TimeoutModel.Timer} says which bound of the wait it is
  */
 public record Timeouts(Duration heartbeat, Duration election) {
     /** Formats the setting as heartbeat/election timeout, such as {@code 50 ms/500 ms}. */

@@ -1,0 +1,100 @@
+package io.schism.harness.tuning;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.harness.simulation.Outages;
+import io.schism.harness.system.timeouts.LogEvent;
+import io.schism.harness.system.timeouts.Timeouts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the decision for typical clusters with etcd's default timeouts. */
+class AdvisorTest {
+    private static final Conditions ETCD =
+            new Conditions("etcd", 3, Duration.ofMillis(12), Duration.ZERO, 0, Duration.ZERO);
+
+    @ParameterizedTest
+    @CsvSource({
+        "300ms/10s, TOLERATES_STALLS",
+        "2500ms/1h, FEWER_ELECTIONS",
+        "1100ms/2000h, RARE_ELECTIONS",
+        "12s/1h, STALLS_TOO_LONG",
+        "2s/10m 40s/24h, FEWER_ELECTIONS_BUT_OUTLIERS"
+    })
+    void decidesFromTheStalls(String spikes, Advice.Reason expected) {
+        StallProfile stalls =
+                ETCD.stallsOf(Stream.of(spikes.split(" ")).map(Spike::parse).toList());
+
+        Advice advice = advisor(ETCD.defaultTimeouts(), stalls, false).advise();
+
+        assertThat(advice.reason()).isEqualTo(expected);
+        if (advice.decision() == Advice.Decision.CHANGE) {
+            assertThat(advice.proposed().toleratedPause())
+                    .isGreaterThanOrEqualTo(advice.stall().multipliedBy(2));
+            assertThat(advice.proposed().p90()).isLessThanOrEqualTo(Goals.DEFAULT_MAX_OUTAGE);
+        } else {
+            assertThat(advice.proposed()).isEqualTo(advice.current());
+        }
+    }
+
+    @Test
+    void shortensTheDefaultOnlyIfTheUserVouchesForTheLongestStall() {
+        StallProfile brief = StallProfile.ofPause(Duration.ofMillis(100));
+
+        assertThat(advisor(ETCD.defaultTimeouts(), brief, false).advise().decision())
+                .isEqualTo(Advice.Decision.KEEP);
+        assertThat(advisor(ETCD.defaultTimeouts(), brief, true).advise().reason())
+                .isEqualTo(Advice.Reason.FASTER_FAILOVER);
+    }
+
+    @Test
+    void aRolloutIsUnstableIfTheNewHeartbeatExceedsTheOldTimeout() {
+        Advisor advisor = advisor(ETCD.defaultTimeouts(), StallProfile.ofPause(Duration.ZERO), false);
+
+        assertThat(advisor.rollout(new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(10)))
+                        .get(0)
+                        .toleratedPause())
+                .isZero();
+        assertThat(advisor.rollout(new Timeouts(Duration.ofMillis(250), Duration.ofSeconds(5)))
+                        .get(0)
+                        .toleratedPause())
+                .isGreaterThan(Duration.ofMillis(500));
+    }
+
+    @Test
+    void fsyncSpikesDoNotStallARatisLeader() {
+        Conditions ratis = new Conditions("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+
+        assertThat(ratis.stallsOf(List.of(Spike.parse("3s/1m"))).longest()).isZero();
+    }
+
+    @Test
+    void namesASlowNodeOnlyIfChanceCannotExplainIt() {
+        assertThat(observed("n2", "n2", "n2", "n2", "n2", "n2", "n2", "n2", "n1")
+                        .slowNode())
+                .contains("n2");
+        assertThat(observed("n2", "n2", "n2", "n1").slowNode()).isEmpty();
+        assertThat(observed("n2", "n2", "n2", "n1").stalls())
+                .allMatch(stalls ->
+                        stalls.node().isEmpty() && stalls.observedFor().equals(Duration.ofHours(18)));
+    }
+
+    private static StallProfile observed(String... nodes) {
+        List<ClusterLogs.Stall> stalls = Stream.of(nodes)
+                .map(node -> new ClusterLogs.Stall(node, Duration.ofSeconds(2), LogEvent.Stall.Kind.FSYNC))
+                .toList();
+        ClusterLogs logs = new ClusterLogs(
+                3, Optional.of("etcd"), Optional.empty(), 3, Duration.ofHours(6), stalls, List.of(), List.of());
+        return StallProfile.observed(Optional.of(logs), Optional.empty(), 3);
+    }
+
+    private static Advisor advisor(Timeouts current, StallProfile stalls, boolean complete) {
+        Goals goals = new Goals(current, stalls, complete, Goals.DEFAULT_MARGIN, Goals.DEFAULT_MAX_OUTAGE);
+        return new Advisor(ETCD, goals, Outages.Way.KILL, ETCD.sync(), 1);
+    }
+}
