@@ -233,6 +233,11 @@ public final class ClusterModel {
                 });
     }
 
+    /** Returns whether all nodes have the same timeouts. */
+    boolean hasUniformTimeouts() {
+        return nodeTimeouts.isEmpty();
+    }
+
     /** Returns the longest time that any node waits before it campaigns, in nanoseconds. */
     long longestTimeout() {
         return nodeTimeouts.values().stream().mapToLong(own -> own.maxTimeout).reduce(maxTimeout, Math::max);

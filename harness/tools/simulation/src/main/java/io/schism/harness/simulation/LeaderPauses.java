@@ -2,6 +2,7 @@ package io.schism.harness.simulation;
 
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Simulates whether a leader pause, such as a long garbage collection, triggers an election. */
 public final class LeaderPauses {
@@ -30,7 +31,10 @@ public final class LeaderPauses {
         long harmful = 2 * model.longestTimeout() / step;
         while (harmful - harmless > 1) {
             long middle = (harmless + harmful) / 2;
-            if (elections(model, Duration.ofNanos(middle * step), trials, seed) == 0) {
+            Duration pause = Duration.ofNanos(middle * step);
+            SplittableRandom random = new SplittableRandom(seed);
+            if (IntStream.range(0, trials)
+                    .noneMatch(i -> causesElection(model, model.leaderOfTrial(i), pause, random.split()))) {
                 harmless = middle;
             } else {
                 harmful = middle;
@@ -73,6 +77,11 @@ public final class LeaderPauses {
         simulation.run(pause, () -> elected[0]);
         simulation.resume(leader);
         // A candidate whose votes are still in flight can win after the pause has ended.
-        return simulation.run(Duration.ofNanos(2 * model.longestTimeout()), () -> elected[0]);
+        long resumedAt = simulation.now();
+        simulation.run(
+                Duration.ofNanos(2 * model.longestTimeout()),
+                // With mixed timeouts, a follower can also time out between two ordinary heartbeats.
+                () -> elected[0] || (model.hasUniformTimeouts() && simulation.allHeardFrom(leader, resumedAt)));
+        return elected[0];
     }
 }

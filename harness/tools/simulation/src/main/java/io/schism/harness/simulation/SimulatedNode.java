@@ -38,6 +38,9 @@ abstract class SimulatedNode {
 
     /** The time at which a slow fsync of the log ends. Until then, the leader sends nothing. */
     long stalledUntil;
+
+    /** The time at which the node last accepted a message from its leader. */
+    long lastAppendTime;
     /** The time at which the newest log entry becomes durable. */
     private long logWritten;
     /** The number of times the process has been killed. Events scheduled by an earlier incarnation are discarded. */
@@ -330,6 +333,7 @@ abstract class SimulatedNode {
             follow(entries.term(), entries.from());
         }
         leader = entries.from();
+        lastAppendTime = simulation.now();
         heardLeader();
         if (!known) {
             simulation.emit(Step.Kind.FOLLOWS, id, leader, term);

@@ -121,6 +121,16 @@ public final class Simulation {
         return true;
     }
 
+    /** Returns whether every other node follows the leader and has heard from it after the given time. */
+    boolean allHeardFrom(int leader, long since) {
+        for (SimulatedNode node : nodes) {
+            if (node.leader != leader || (node.id != leader && node.lastAppendTime <= since)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Crashes the node. Its persistent state survives. */
     public void kill(int node) {
         if (nodes[node].running) {

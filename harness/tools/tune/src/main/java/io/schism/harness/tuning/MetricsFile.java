@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 record MetricsFile(Path path, List<Series> series, boolean page, int names) {
     private static final Pattern SAMPLE =
-            Pattern.compile("([a-zA-Z_:][\\w:]*+)\\s*+(?:\\{(.*)\\})?\\s+(\\S+)(?:\\s+\\S+)?\\s*");
+            Pattern.compile("([a-zA-Z_:][\\w:]*+)(?:\\s*+\\{(.*)\\})?\\s+(\\S+)(?:\\s+\\S+)?\\s*");
     private static final Pattern LABEL = Pattern.compile("(\\w++)\\s*+=\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
     /**
