@@ -122,11 +122,14 @@ public record ClusterMetrics(List<Member> members) {
         return members.stream().map(Member::span).reduce(Duration.ZERO, Grid::max);
     }
 
-    /** Returns the most leader changes that a member saw; empty if none exports them. */
+    /**
+     * Returns the fewest leader changes that a member saw; empty if none exports them. The other members overcount,
+     * because a follower that loses contact counts a change when it finds the same leader again.
+     */
     public OptionalLong leaderChanges() {
         return members.stream()
                 .flatMapToLong(member -> member.leaderChanges.stream())
-                .max();
+                .min();
     }
 
     /** Returns the highest median round trip from a member to its peers; empty if none was recorded. */

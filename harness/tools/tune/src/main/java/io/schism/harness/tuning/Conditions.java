@@ -114,7 +114,8 @@ public record Conditions(
      */
     public Conditions measuredOn(List<String> hosts) throws IOException {
         Path directory = ScratchFiles.directory("tune");
-        try (SshEnvironment ssh = SshProvider.create(hosts, nodes(), create(defaultTimeouts()), directory, line -> {})) {
+        try (SshEnvironment ssh =
+                SshProvider.create(hosts, nodes(), create(defaultTimeouts()), directory, line -> {})) {
             SshEnvironment.Latencies speed = ssh.measure();
             return new Conditions(
                     system,

@@ -175,7 +175,11 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
      * @param oneWay returns the latency of a link with the given round trip
      */
     public ClusterModel applyTo(ClusterModel model, Function<Duration, Delay> oneWay) {
-        ClusterModel placed = model.withNetwork((from, to) -> oneWay.apply(roundTrip(from, to)));
+        int size = nodes();
+        List<Delay> links = IntStream.range(0, size * size)
+                .mapToObj(link -> oneWay.apply(roundTrip(link / size, link % size)))
+                .toList();
+        ClusterModel placed = model.withNetwork((from, to) -> links.get(from * size + to));
         return isUniform()
                 ? placed
                 : placed.withLeaders(IntStream.range(0, nodes()).boxed().toList());

@@ -41,7 +41,7 @@ class ClusterMetricsTest {
     void twoPagesOfAMemberCoverTheTimeBetweenThem() throws IOException {
         Files.writeString(directory.resolve("n1-start.prom"), page("a", START, 600, 100, 1, 1));
         Files.writeString(directory.resolve("n1-end.prom"), page("a", START, 2400, 900, 6, 4));
-        Files.writeString(directory.resolve("n2.prom"), page("b", START, 60, 10, 0, 1));
+        Files.writeString(directory.resolve("n2.prom"), page("b", START, 60, 10, 0, 9));
 
         ClusterMetrics metrics = read();
 

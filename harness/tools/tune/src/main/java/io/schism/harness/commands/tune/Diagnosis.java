@@ -165,8 +165,7 @@ record Diagnosis(Optional<ClusterLogs> logs, Optional<ClusterMetrics> metrics) {
         Map<Kind, List<Stall>> byKind = log.elections().stream()
                 .flatMap(election -> election.stall().stream())
                 .collect(Collectors.groupingBy(Stall::kind, TreeMap::new, Collectors.toList()));
-        byKind.forEach(
-                (kind, stalls) -> causes.add(stalls.size() + " followed " + describe(kind) + " on " + nodes(stalls)));
+        byKind.forEach((kind, stalls) -> causes.add(stalls.size() + " followed " + describe(kind) + nodes(stalls)));
         addCause(causes, log, Cause.START, "at startup");
         addCause(causes, log, Cause.TRANSFER, "by leadership transfer");
         addCause(causes, log, Cause.UNEXPLAINED, "unexplained");
@@ -193,10 +192,10 @@ record Diagnosis(Optional<ClusterLogs> logs, Optional<ClusterMetrics> metrics) {
         Map<String, Long> counts =
                 stalls.stream().collect(Collectors.groupingBy(Stall::node, TreeMap::new, Collectors.counting()));
         return counts.size() == 1
-                ? counts.keySet().iterator().next()
+                ? " on " + counts.keySet().iterator().next()
                 : counts.entrySet().stream()
-                        .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
-                        .collect(Collectors.joining(", "));
+                        .map(entry -> entry.getValue() + " on " + entry.getKey())
+                        .collect(Collectors.joining(", ", " (", ")"));
     }
 
     /** Returns the number of members that the data covers. */
