@@ -113,8 +113,8 @@ class TuneCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--system ratis --binary 3.5 | --binary",
                 "--check heartbeat=1.5ms,election-timeout=1s | heartbeat must be whole milliseconds",
+                "--system ratis --binary 3.5 | --binary: ratis 3.5 is not available",
                 "--env ssh | --env ssh requires --hosts",
                 "--env ssh --hosts a,b,c --rtt 5ms | --rtt has no effect with --env ssh",
                 "--margin 0.5x | must be a factor from 1x",

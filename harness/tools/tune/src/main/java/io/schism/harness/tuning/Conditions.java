@@ -10,6 +10,7 @@ import io.schism.harness.plugin.Plugins;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
 import io.schism.harness.simulation.Outages.Way;
+import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemOptions;
@@ -84,6 +85,9 @@ public record Conditions(
         if (!(loss >= 0 && loss < 0.5)) {
             throw new IllegalArgumentException("--loss must be at least 0% and below 50%");
         }
+        program.flatMap(Binaries.of(provider)::unsupportedReason).ifPresent(reason -> {
+            throw new IllegalArgumentException("--binary: " + reason);
+        });
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // sorted, for a stable plan.txt
         for (String tunedSetting : List.of("heartbeat", "election-timeout", "pre-vote")) {
             if (provider instanceof Tunable && settings.containsKey(tunedSetting)) {

@@ -105,7 +105,9 @@ public record SpikeTrial(
                 problem = Optional.of(String.valueOf(e.getMessage()));
             } finally {
                 end = cluster.now();
-                steps.forEach(step -> step.heal.ifPresent(BooleanSupplier::getAsBoolean));
+                for (Step step : steps) {
+                    var unused = step.heal.map(BooleanSupplier::getAsBoolean);
+                }
             }
         }
         return new SpikeTrial(

@@ -258,7 +258,10 @@ public final class TuneCommand extends Subcommand {
         Map<String, TimeoutModel> systems = Conditions.tunableSystems(plugins());
         Optional<ClusterLogs> log = Optional.ofNullable(logs).map(path -> Diagnosis.readLogs(path, systems, err()));
         String name = Optional.ofNullable(system)
-                .or(() -> log.flatMap(ClusterLogs::system))
+
+                // For a session timeout, the logs describe the pauses of clients, which can be any software.
+                .or(() -> log.flatMap(ClusterLogs::system)
+                        .filter(logged -> check == null || !check.contains("session-timeout")))
                 .orElse(DEFAULT_SYSTEM);
         Conditions base = conditions(name, Optional.empty(), Optional.empty());
         Diagnosis diagnosis = new Diagnosis(
@@ -475,8 +478,8 @@ public final class TuneCommand extends Subcommand {
                 Optional.empty(),
                 plugins());
         RunConfiguration.checkHosts(plugins(), plugins().environment(environment), hosts, requested.nodes());
-        if (!settings.isEmpty() || binary != null) {
-            var unused = requested.create(Map.of()); // rejects unknown settings and binaries
+        if (!settings.isEmpty()) {
+            var unused = requested.create(Map.of()); // rejects unknown settings
         }
         return requested;
     }
