@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag(Trials.TAG)
 class DifferentialTest {
-    private static final int HISTORIES = Trials.of(15_000);
+    private static final int ALL_HISTORIES = 15_000;
+    private static final int HISTORIES = Trials.of(ALL_HISTORIES);
     private static final long FIRST_SEED = Long.getLong("schism.seed", 1);
 
     static List<String> kinds() {
@@ -102,9 +103,11 @@ class DifferentialTest {
                 assertVerdict(kind, seed, history, succeeded ? expected : Verdict.UNKNOWN, verdict, "checker");
             }
         }
+        // The share of each verdict varies more in a sample.
+        int least = histories < ALL_HISTORIES ? histories / 30 : histories / 20;
         assertThat(invalid)
                 .as("invalid histories; both verdicts must be common")
-                .isBetween(histories / 20, histories * 19 / 20);
+                .isBetween(least, histories - least);
     }
 
     @ParameterizedTest

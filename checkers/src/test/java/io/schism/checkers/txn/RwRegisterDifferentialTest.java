@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag(Trials.TAG)
 class RwRegisterDifferentialTest {
-    private static final int HISTORIES = Trials.of(4_000);
+    private static final int ALL_HISTORIES = 4_000;
+    private static final int HISTORIES = Trials.of(ALL_HISTORIES);
     private static final Budget BUDGET = Budget.ofDefaults();
     private static final int WFR = 1;
     private static final int SEQUENTIAL = 2;
@@ -72,7 +73,8 @@ class RwRegisterDifferentialTest {
 
     private static void compare(int assumptions, long from, long to) {
         int cyclic = 0;
-        for (long seed = from; seed < to; seed++) {
+        // Cyclic version orders can be too rare for the sample, so continue until one appears.
+        for (long seed = from; seed < to || (assumptions != 0 && cyclic == 0 && seed < ALL_HISTORIES); seed++) {
             History history = RandomHistory.registers(seed, 5, true);
             Order order = Order.values()[(int) (seed % 3)];
 
