@@ -191,8 +191,9 @@ final class LinearizabilityCheck implements IncrementalCheck {
         Workers.forEach(selected, budget.threads(), key -> {
             try {
                 task.accept(key, meter);
-            } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-                // Models can be user code. An exception leaves this key undecided without affecting the other keys.
+            } catch (Throwable e) {
+                // Models can be user code. Whatever they throw leaves this key undecided, and must not end the worker:
+                // a key that was never checked would count as valid.
                 key.undecided(Call.NEVER, describe(e));
             }
         });

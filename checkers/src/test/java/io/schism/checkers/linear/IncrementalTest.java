@@ -14,6 +14,8 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.LinearizabilityCheck.Sizes;
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.Models;
 import java.util.ArrayList;
@@ -48,6 +50,40 @@ class IncrementalTest {
     @MethodSource("kinds")
     void tinyWindowsAgreeWithReferenceSearchOnManyHistories(String kind) {
         compare(kind, 1_000_000, 20_000);
+    }
+
+    /** A model may use assertions or miss a class, and the key may be checked on a thread that nobody observes. */
+    @Test
+    void errorInModelLeavesKeysUndecided() {
+        Model broken = new Model() {
+            @Override
+            public String name() {
+                return "broken";
+            }
+
+            @Override
+            public Object initial(@Nullable Object value) {
+                return 0L;
+            }
+
+            @Override
+            public Action toAction(Call call) {
+                return state -> {
+                    throw new AssertionError("seeded");
+                };
+            }
+        };
+        List<Operation> operations = new ArrayList<>();
+        for (long key = 0; key < 8; key++) {
+            operations.add(new Operation(2 * key, -1, 0, Type.INVOKE, "add", key, 1L, null));
+            operations.add(new Operation(2 * key + 1, -1, 0, Type.OK, "add", key, 1L, null));
+        }
+
+        CheckResult result = Linearizable.of(broken).check(History.of(operations), BUDGET.withThreads(4));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("AssertionError: seeded");
+        assertThat(result.details()).containsEntry("unknownKeyCount", 8L);
     }
 
     private static void compare(String kind, long first, int histories) {
