@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.AtomicFile;
 import io.schism.results.store.Json;
 import io.schism.results.store.JsonLines;
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
 public final class RunProcess {
     /**
-     * The timeout of one child process. It is generous, because on a busy machine a 20 s run takes up to two minutes
-     * with setup, recovery and checking.
+     * How long a child process may take beyond its {@code --time-limit}. It is generous, because on a busy machine a
+     * 20 s run takes up to two minutes with setup, recovery and checking.
      */
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
 
@@ -186,14 +187,23 @@ public final class RunProcess {
 
     private Outcome ended(StartedRun startedRun) {
         Optional<ProcessHandle> process = startedRun.process();
-        boolean inTime = process.map(this::awaitOrTerminate).orElse(true);
+        Duration timeout = timeout(startedRun.command());
+        boolean inTime = process.map(each -> awaitOrTerminate(each, timeout)).orElse(true);
         Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
         if (!inTime) {
-            return new Outcome(null, "the run did not end within " + RUN_TIMEOUT.toMinutes() + " min", "", null, took);
+            return new Outcome(null, "the run did not end within " + timeout.toMinutes() + " min", "", null, took);
         }
         return outcome(out())
                 .map(outcome -> ended(outcome, took))
                 .orElseGet(() -> new Outcome(null, lastError(err()), "", null, took));
+    }
+
+    /** Returns the time after which a run counts as hung. */
+    static Duration timeout(List<String> command) {
+        int option = command.lastIndexOf("--" + Setup.TIME_LIMIT);
+        return option < 0 || option + 1 == command.size()
+                ? RUN_TIMEOUT
+                : RUN_TIMEOUT.plus(Durations.parse(command.get(option + 1)).orElse(Duration.ZERO));
     }
 
     /** Returns when an orphaned run wrote its verdict, which is when it ended. */
@@ -206,9 +216,9 @@ public final class RunProcess {
     }
 
     /** Returns whether the process exited before the timeout, and terminates it otherwise. */
-    private boolean awaitOrTerminate(ProcessHandle process) {
+    private boolean awaitOrTerminate(ProcessHandle process, Duration timeout) {
         running = process;
-        boolean inTime = endsWithin(process, RUN_TIMEOUT);
+        boolean inTime = endsWithin(process, timeout);
         if (!inTime) {
             end(process);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,13 @@ class RunProcessTest {
         CheckResult part = CheckResult.invalid(checker, title, Map.copyOf(details), List.of(evidence));
         return RunProcess.anomaly(
                 Optional.of(new CheckResult("all", Verdict.INVALID, "", Map.of(), List.of(), List.of(part))));
+    }
+
+    @Test
+    void timeoutGrowsWithTimeLimit() {
+        assertThat(RunProcess.timeout(List.of("test", "--time-limit", "3600s", "--json")))
+                .isEqualTo(Duration.ofMinutes(70));
+        assertThat(RunProcess.timeout(List.of("test", "--json"))).isEqualTo(Duration.ofMinutes(10));
     }
 
     @Test
