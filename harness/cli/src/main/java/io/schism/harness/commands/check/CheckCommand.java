@@ -132,7 +132,7 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--budget",
             paramLabel = "TIME",
-            description = "Time limit for each check, such as 500ms or 5m (default: 60s).")
+            description = "Time limit for each check, such as 500ms or 5m (default: 60s, plus a run's --time-limit).")
     private Duration budget = Duration.ofSeconds(60);
 
     @Option(names = "--threads", paramLabel = "N", description = "Threads per check (default: one per processor).")
@@ -169,7 +169,7 @@ public final class CheckCommand extends Subcommand {
         boolean unread = false;
         for (Task task : tasks) {
             try {
-                List<CheckOutput.Checked> runs = checked(task, checkBudget);
+                List<CheckOutput.Checked> runs = checked(task, budgetFor(task.source(), checkBudget));
                 for (CheckOutput.Checked run : runs) {
                     output.write(run);
                 }
@@ -186,6 +186,13 @@ public final class CheckCommand extends Subcommand {
             }
         }
         return exit(worst, unread).number();
+    }
+
+    /** Extends the default budget as a run does, because the time to check a history grows with its length. */
+    private Budget budgetFor(CheckSource source, Budget given) {
+        return spec.commandLine().getParseResult().hasMatchedOption("--budget")
+                ? given
+                : given.withTime(given.time().plus(source.timeLimit()));
     }
 
     /** Returns the exit code. An invalid verdict takes precedence over an unreadable file. */

@@ -13,6 +13,7 @@ import io.schism.results.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -84,6 +85,11 @@ interface CheckSource {
     /** Returns notes that were recorded alongside the history, such as uncaught exceptions in the nodes' logs. */
     default List<String> notes() {
         return List.of();
+    }
+
+    /** Returns the time limit of the run that recorded the history, or zero if it is unknown. */
+    default Duration timeLimit() {
+        return Duration.ZERO;
     }
 
     /**

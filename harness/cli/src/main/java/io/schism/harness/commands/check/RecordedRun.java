@@ -15,6 +15,7 @@ import io.schism.harness.custom.ClientWorkloads;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.NodeLogScan;
 import io.schism.harness.system.SystemWorkloads;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.CoverageChecker;
@@ -30,6 +31,7 @@ import io.schism.workloads.catalog.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +82,15 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     @Override
     public List<String> notes() {
         return NodeLogScan.recordedNotes(run);
+    }
+
+    @Override
+    public Duration timeLimit() {
+        return run.readInfo()
+                .flatMap(info ->
+                        Durations.parse(String.valueOf(info.configuration().get("time-limit"))))
+                .filter(limit -> !limit.isNegative())
+                .orElse(Duration.ZERO);
     }
 
     @Override
