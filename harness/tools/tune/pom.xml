@@ -77,11 +77,6 @@
       <artifactId>schism-ratis</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-etcd</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <profiles>

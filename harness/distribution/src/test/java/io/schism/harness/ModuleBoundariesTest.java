@@ -49,9 +49,7 @@ class ModuleBoundariesTest {
         List<String> dependents = new ArrayList<>();
         for (Path file : files(HARNESS)) {
             if (file.endsWith("pom.xml")
-                    && dependencies(file).stream()
-                            .anyMatch(each ->
-                                    each.contains(">schism-" + plugin + "<") && !each.contains("<scope>test"))) {
+                    && dependencies(file).stream().anyMatch(each -> each.contains(">schism-" + plugin + "<"))) {
                 dependents.add(String.valueOf(file.getParent().getFileName()));
             }
         }
