@@ -137,6 +137,20 @@ class CoverageCheckerTest {
         assertThat(times(Coverage.ISOLATED_NODE_READ)).isZero();
     }
 
+    /** Calls are counted in batches as they age, and a partition that outlasts a batch must still be remembered. */
+    @Test
+    void countsAcrossBatchesOfALongRun() {
+        faults.add(fault("partition", 5, 600, List.of(), TO_N3));
+        call(0, 6, 6.1, "write", Type.OK);
+        for (int second = 7; second < 1_000; second++) {
+            call(2, second, second + 0.1, "read", Type.OK);
+        }
+
+        CheckResult result = new CoverageChecker(INFO, faults, roles, snapshots).check(history(), Budget.ofDefaults());
+
+        assertThat(result.details()).containsEntry(Coverage.ISOLATED_NODE_READ.id(), 593L);
+    }
+
     @Test
     void reportsNearMissWhenPartitionedNodeServesRead() {
         faults.add(fault("partition", 5, 9, List.of(), TO_N3));

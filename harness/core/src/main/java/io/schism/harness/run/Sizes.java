@@ -35,6 +35,9 @@ public final class Sizes {
 
     /** Formats a size exactly, in the largest unit that divides it. */
     static String format(long bytes) {
+        if (bytes % 1000 != 0) {
+            return BigDecimal.valueOf(bytes, 3) + "kB";
+        }
         long amount = bytes;
         int unit = 0;
         while (amount != 0 && amount % 1000 == 0 && unit < UNITS.size() - 1) {
