@@ -25,6 +25,7 @@ public final class RunProgress {
     /** The phases of a run, in order. */
     public enum Phase {
         STARTING("starting"),
+        PRELOADING("preloading"),
         RUNNING("running"),
         HEALING("healing"),
         FINAL_READS("final reads"),

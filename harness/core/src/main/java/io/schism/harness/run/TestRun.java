@@ -222,6 +222,7 @@ public final class TestRun {
         progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
         long bytes = configuration.soak().preload();
         if (bytes > 0) {
+            progress.enter(Phase.PRELOADING);
             progressLog.accept("preloading " + Formats.bytes(bytes));
             preload = Preload.write(
                     PinnedSessionFactory.of(system, environment, workload.name(), Preload.CALL_TIMEOUT), bytes);

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 /** The JSON Schemas in {@code docs/reference/schemas}. */
 public enum PublishedSchemas {
     VERDICT("verdict", InputFormat.JSON),
+    RESOURCES("resources", InputFormat.JSON),
     NIGHTLY("nightly", InputFormat.YAML);
 
     private final String file;

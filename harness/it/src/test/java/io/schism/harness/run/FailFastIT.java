@@ -17,6 +17,8 @@ import io.schism.harness.system.solo.SoloProvider;
 import io.schism.results.Resources;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,13 +59,15 @@ class FailFastIT {
     }
 
     @Test
-    void runsToTheEndWithoutTheBug() {
+    void runsToTheEndWithoutTheBug() throws IOException {
         RunOutcome outcome = run(Duration.ofSeconds(3), Long.MAX_VALUE);
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(verdicts).extracting(InterimVerdict::verdict).containsExactly(Verdict.VALID);
         assertThat(outcome.directory().resolve("data")).doesNotExist();
         assertThat(outcome.record().resources().series(Resources.Metric.DATA)).containsOnlyKeys("n1");
+        assertThat(Files.readAllLines(outcome.directory().resolve("resources.jsonl")))
+                .allMatch(line -> PublishedSchemas.RESOURCES.validate(line).isEmpty());
     }
 
     private RunOutcome run(Duration timeLimit, long bugIndex) {

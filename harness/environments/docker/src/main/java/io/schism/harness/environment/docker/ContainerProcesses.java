@@ -7,6 +7,7 @@ import com.github.dockerjava.api.command.WaitContainerResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.NodeUsage;
 import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.FreezeControl;
@@ -99,6 +100,17 @@ final class ContainerProcesses implements ProcessControl {
     public Optional<Long> pid(Node node) {
         ContainerState state = inspect(node);
         return Boolean.TRUE.equals(state.getRunning()) ? Optional.ofNullable(state.getPidLong()) : Optional.empty();
+    }
+
+    /** Measures a node; see {@link HostProcesses#usage}. */
+    NodeUsage usage(Node node, Optional<String> data) {
+        try {
+            return pid(node)
+                    .map(pid -> host.usage(pid, sidecars.apply(node), data))
+                    .orElse(NodeUsage.UNKNOWN);
+        } catch (RuntimeException e) {
+            return NodeUsage.UNKNOWN; // the container is being replaced, or the engine is gone
+        }
     }
 
     @Override

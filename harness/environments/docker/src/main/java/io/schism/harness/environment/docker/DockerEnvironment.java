@@ -8,6 +8,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.environment.NodeUsage;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.docker.DockerEngine.EngineLimits;
 import io.schism.harness.environment.docker.image.LocalImages;
@@ -202,6 +203,12 @@ public final class DockerEnvironment implements Environment {
     @Override
     public InetSocketAddress clientAddress(Node node) {
         return new InetSocketAddress("127.0.0.1", sidecar(node).clientPort());
+    }
+
+    @Override
+    public NodeUsage usage(Node node) {
+        // Reading a fault-injecting disk would hang during a disk fault.
+        return processes.usage(node, disks.isPresent() ? Optional.empty() : Optional.of(ContainerFactory.DATA));
     }
 
     @Override

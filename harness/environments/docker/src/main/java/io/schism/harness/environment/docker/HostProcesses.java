@@ -1,5 +1,6 @@
 package io.schism.harness.environment.docker;
 
+import io.schism.harness.environment.NodeUsage;
 import io.schism.harness.environment.docker.sidecar.Sidecar;
 import io.schism.harness.environment.process.ProcessTable;
 import io.schism.harness.environment.process.Shell;
@@ -76,6 +77,21 @@ final class HostProcesses implements AutoCloseable {
             return sender.send(name, pid);
         } catch (IOException | FaultException invisible) {
             return false;
+        }
+    }
+
+    /**
+     * Measures a container's process, if it is visible from this host.
+     *
+     * @param data the data directory inside the container, or empty if it must not be read
+     */
+    NodeUsage usage(long pid, Sidecar sidecar, Optional<String> data) {
+        try {
+            return isVisible(pid, sidecar)
+                    ? NodeUsage.measure(Optional.of(pid), data.map(path -> Path.of("/proc/" + pid + "/root" + path)))
+                    : NodeUsage.UNKNOWN;
+        } catch (IOException invisible) {
+            return NodeUsage.UNKNOWN;
         }
     }
 

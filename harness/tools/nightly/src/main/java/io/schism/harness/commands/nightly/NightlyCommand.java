@@ -7,6 +7,7 @@ import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.run.Sizes;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import java.io.IOException;
@@ -42,7 +43,6 @@ import picocli.CommandLine.ParentCommand;
 @HelpPosition(80)
 public final class NightlyCommand extends Subcommand {
     private static final Pattern SHARD = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
-    private static final Pattern SIZE = Pattern.compile("(\\d+)(MB|GB|TB)");
 
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for the campaign (default: 8h).")
     private Duration budget = Duration.ofHours(8);
@@ -142,16 +142,10 @@ public final class NightlyCommand extends Subcommand {
     }
 
     private static long bytes(String size) {
-        Matcher matcher = SIZE.matcher(size);
-        if (!matcher.matches()) {
-            throw new UsageException("--keep (" + size + ") is not a size; write it as 500MB, 20GB or 1TB");
+        try {
+            return Sizes.parse("--keep", size);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
-        long unit =
-                switch (matcher.group(2)) {
-                    case "MB" -> 1_000_000L;
-                    case "GB" -> 1_000_000_000L;
-                    default -> 1_000_000_000_000L;
-                };
-        return Long.parseLong(matcher.group(1)) * unit;
     }
 }
