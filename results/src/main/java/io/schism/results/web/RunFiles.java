@@ -111,6 +111,9 @@ final class RunFiles {
         if (GENERATED_PAGES.matcher(name).matches()) {
             return HttpReply.HTML;
         }
+        if (name.endsWith(".gz")) {
+            return "application/gzip";
+        }
         return name.endsWith(".json") ? HttpReply.JSON : HttpReply.TEXT;
     }
 

@@ -1,9 +1,11 @@
 package io.schism.harness.commands.check;
 
 import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.Operation;
@@ -284,11 +286,17 @@ public final class CheckCommand extends Subcommand {
 
     /** Checks every run in the source. */
     private List<CheckOutput.Checked> checked(Task task, Budget checkBudget) throws IOException {
+        Optional<String> uncheckable = task.source().uncheckableReason();
+        if (uncheckable.isPresent()) {
+            CheckResult unknown = CheckResult.unknown("history", uncheckable.get());
+            return List.of(new CheckOutput.Checked(
+                    task.source().path(), unknown, 0, 0, History.of(List.of()), Optional.empty(), List.of()));
+        }
         HistoryChecking.Request request =
                 new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
-        // A page needs the whole history, and repetitions measure the checker alone.
+        // Most pages need the whole history, and repetitions measure the checker alone.
         Optional<CheckOutput.Checked> streamed = task.source().stream()
-                .filter(stream -> report == null && repeat == 1)
+                .filter(stream -> (report == null || !task.source().pageNeedsHistory()) && repeat == 1)
                 .flatMap(stream -> HistoryChecking.streamed(task.source(), stream, request, task.checker()));
         if (streamed.isPresent()) {
             return List.of(streamed.get());

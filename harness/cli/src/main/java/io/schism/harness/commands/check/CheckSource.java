@@ -58,7 +58,8 @@ interface CheckSource {
     private static UsageException noHistoryError(Path directory) {
         try (Stream<Path> below = Files.walk(directory, 4)) {
             return below.filter(file -> JEPSEN_HISTORY_FILES.contains(String.valueOf(file.getFileName()))
-                            || file.endsWith("history.jsonl"))
+                            || file.endsWith("history.jsonl")
+                            || (file.endsWith("history") && Files.exists(file.resolveSibling("run.json"))))
                     .map(file -> new UsageException(
                             directory + " contains several runs; specify one of them, such as " + file.getParent()))
                     .sorted((one, other) ->
@@ -80,6 +81,16 @@ interface CheckSource {
     /** Returns the history as a stream, or empty if it can only be loaded. */
     default Optional<HistoryStream> stream() {
         return Optional.empty();
+    }
+
+    /** Returns why the history cannot be checked at all, if it cannot. The verdict is then unknown. */
+    default Optional<String> uncheckableReason() {
+        return Optional.empty();
+    }
+
+    /** Returns whether {@link #page} needs the whole history in memory. */
+    default boolean pageNeedsHistory() {
+        return true;
     }
 
     /** Returns notes that were recorded alongside the history, such as uncaught exceptions in the nodes' logs. */

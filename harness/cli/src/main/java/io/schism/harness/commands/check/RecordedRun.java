@@ -4,6 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.HistoryStream;
@@ -19,7 +20,9 @@ import io.schism.nemesis.schedule.Durations;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.CoverageChecker;
+import io.schism.results.metrics.Activity;
 import io.schism.results.report.Report;
+import io.schism.results.store.Excerpt;
 import io.schism.results.store.ObservationLog;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -29,6 +32,7 @@ import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.catalog.Workloads;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +59,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     static RecordedRun of(Plugins plugins, Path path, HistoryOptions options) {
         try {
             RunDirectory run = RunStore.open(path);
-            if (!Files.isReadable(run.historyFile())) {
+            if (!Files.isReadable(run.history().newestFile())) {
                 throw new UsageException(
                         path + " contains no history.jsonl; specify a run directory or a history file");
             }
@@ -70,13 +74,34 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     @Override
     public List<RecordedHistory> read() throws IOException {
-        return HistoryReader.readRuns(run.historyFile(), options);
+        if (!run.history().segmented()) {
+            return HistoryReader.readRuns(run.historyFile(), options);
+        }
+        try (InputStream in = run.history().open()) {
+            return HistoryReader.readRuns(in, run.historyFile().toString(), options);
+        }
+    }
+
+    /** Refuses a history with gaps: a read of a value that was written in a gap would look like a violation. */
+    @Override
+    public Optional<String> uncheckableReason() {
+        String original = run.readVerdict()
+                .map(result -> "; the run itself was " + result.verdict().id() + " (" + result.reason() + ")")
+                .orElse("");
+        return run.history().describeMissing().map(missing -> missing + ", so it cannot be checked again" + original);
+    }
+
+    @Override
+    public boolean pageNeedsHistory() {
+        return !run.history().segmented();
     }
 
     @Override
     public Optional<HistoryStream> stream() {
         return Optional.of(new HistoryStream(
-                () -> Files.newInputStream(run.historyFile()), run.historyFile().toString(), options));
+                () -> run.history().segmented() ? run.history().open() : Files.newInputStream(run.historyFile()),
+                run.historyFile().toString(),
+                options));
     }
 
     @Override
@@ -192,14 +217,26 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         }
         List<String> notes = new ArrayList<>(run.readNotes());
         checked.dropped().ifPresent(dropped -> notes.add("The history omits " + dropped));
+        History history = checked.history();
+        Activity activity;
+        if (pageNeedsHistory()) {
+            activity = Activity.of(history, info.get());
+        } else {
+            Activity.Builder builder = Activity.builder(info.get());
+            run.history().read(0, Long.MAX_VALUE, builder);
+            activity = builder.build();
+            history = Excerpt.of(run.history(), activity.size(), activity.nemesis(), checked.result());
+        }
         RunRecord record = new RunRecord(
                 info.get(),
-                checked.history(),
+                history,
                 run.readFaults(),
                 checked.result(),
                 notes,
                 run.readRoles(),
-                run.readTraffic(checked.result()));
+                run.readTraffic(checked.result()),
+                activity,
+                run.readResources());
         return Report.html(record, path.toString());
     }
 }
