@@ -49,6 +49,7 @@ final class OnlineChecking {
     private @Nullable InterimVerdict verdict;
     private @Nullable Long behindSince;
     private long behindNanos;
+    private boolean aggregatesFailed;
 
     /**
      * Creates the queue. Events wait in it until {@link #start}.
@@ -80,11 +81,23 @@ final class OnlineChecking {
     void submit(Operation operation) {
         submitted.incrementAndGet();
         queue.add(() -> {
-            aggregates.accept(operation);
+            aggregate(operation);
             limited(() -> check.accept(operation));
             notifyListeners(listener -> listener.onOperation(operation));
             checked.incrementAndGet();
         });
+    }
+
+    /** Updates the aggregates. They only serve the report, so their failure must not stop the checkers. */
+    private void aggregate(Operation operation) {
+        try {
+            aggregates.accept(operation);
+        } catch (RuntimeException e) {
+            if (!aggregatesFailed) {
+                notes.accept("the report's totals or coverage may be incomplete: " + e);
+            }
+            aggregatesFailed = true;
+        }
     }
 
     /** Queues an event for the listeners. Never blocks. */

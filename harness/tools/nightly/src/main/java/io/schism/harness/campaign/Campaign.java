@@ -67,6 +67,7 @@ public final class Campaign {
     private final DiskBudget disk;
     private final Consumer<String> progress;
     private final RunProcess process;
+    private boolean failFast = true;
     private final LongSupplier clock;
     private final long startNanos;
     private final Duration spentBefore;
@@ -477,6 +478,7 @@ public final class Campaign {
                     RunStore.open(campaignDirectory.path().resolve(run.directory())),
                     share,
                     line -> progress.accept("        " + line));
+            shrink.failFast(failFast);
             shrinking = Optional.of(shrink);
             if (!stopped) {
                 shrink.run();
@@ -537,5 +539,11 @@ public final class Campaign {
         if (!Polling.sleep(time)) {
             throw new EnvironmentException("interrupted");
         }
+    }
+
+    /** Sets whether runs stop at their first violation, which is the default. Call this before {@link #run}. */
+    public void failFast(boolean enabled) {
+        failFast = enabled;
+        process.failFast(enabled);
     }
 }

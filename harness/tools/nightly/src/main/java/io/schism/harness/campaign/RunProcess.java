@@ -42,6 +42,7 @@ public final class RunProcess {
     private final List<String> schism;
     private final Path baseDirectory;
     private volatile @Nullable ProcessHandle running;
+    private boolean failFast = true;
 
     /**
      * The outcome of a run. Immutable.
@@ -98,19 +99,17 @@ public final class RunProcess {
         return command;
     }
 
-    /**
-     * Returns the options that stop a run at its first violation, except those that the arguments override. The nodes'
-     * data is not kept, because a campaign or a shrink can have hundreds of failing runs.
-     */
-    private static List<String> failFast(List<String> arguments) {
-        List<String> options = new ArrayList<>();
-        if (!arguments.contains("--fail-fast") && !arguments.contains("--no-fail-fast")) {
-            options.add("--fail-fast");
+    /** Sets whether runs stop at their first violation, which is the default. */
+    void failFast(boolean enabled) {
+        failFast = enabled;
+    }
+
+    /** Returns the options for failing fast. Data is not kept, because there can be hundreds of failing runs. */
+    private List<String> failFastOptions(List<String> arguments) {
+        if (!failFast || arguments.contains("--fail-fast") || arguments.contains("--no-fail-fast")) {
+            return List.of();
         }
-        if (!arguments.contains("--keep-data") && !arguments.contains("--no-keep-data")) {
-            options.add("--no-keep-data");
-        }
-        return options;
+        return arguments.contains("--keep-data") ? List.of("--fail-fast") : List.of("--fail-fast", "--no-keep-data");
     }
 
     /** Drops a stored {@code --plugin}, so that a rerun uses the plugin of the current campaign. */
@@ -125,7 +124,7 @@ public final class RunProcess {
     public Outcome run(List<String> arguments) {
         List<String> command = new ArrayList<>(schism);
         command.addAll(withoutPlugin(arguments));
-        command.addAll(failFast(arguments));
+        command.addAll(failFastOptions(arguments));
         command.addAll(List.of("--json", "--runs", baseDirectory.resolve("runs").toString()));
         try {
             Optional<Outcome> orphanOutcome = adoptOrphan(command);

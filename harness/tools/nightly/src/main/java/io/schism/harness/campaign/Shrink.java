@@ -452,4 +452,9 @@ public final class Shrink {
     private static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
     }
+
+    /** Sets whether runs stop at their first violation, which is the default. Call this before {@link #run}. */
+    public void failFast(boolean enabled) {
+        process.failFast(enabled);
+    }
 }

@@ -76,6 +76,9 @@ public final class NightlyCommand extends Subcommand {
             description = "Write the campaign to DIR/night/DATE (default: ./runs).")
     private Path runs = Path.of("runs");
 
+    @Option(names = "--no-fail-fast", description = "Let each run continue after its first violation.")
+    private boolean noFailFast;
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
@@ -95,6 +98,7 @@ public final class NightlyCommand extends Subcommand {
         }
         Campaign campaign = usage(() -> new Campaign(
                 plugins(), main.relaunchCommand(), directory, budget, matrix, part, parts, limit, out::println));
+        campaign.failFast(!noFailFast);
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
             return printResult(campaign.campaignDirectory(), campaign.run(), out);
         }

@@ -50,6 +50,9 @@ public final class ShrinkCommand extends Subcommand {
             description = "With --as-bug: a setting for the control run, which must pass (default: none).")
     private Map<String, String> controlSettings = new LinkedHashMap<>();
 
+    @Option(names = "--no-fail-fast", description = "Let each run continue after its first violation.")
+    private boolean noFailFast;
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
@@ -61,6 +64,7 @@ public final class ShrinkCommand extends Subcommand {
             throw new UsageException("--as-bug (" + bug + ") must consist of lowercase letters, digits and dashes");
         }
         Shrink shrink = shrink(out);
+        shrink.failFast(!noFailFast);
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {
             Optional<String> steps = shrink.run();
             out.println(
