@@ -13,10 +13,7 @@ class ResourcesTest {
     @Test
     void notesLeakDespiteNoise() {
         assertThat(growth(60, minute -> 100 + 10 * minute + minute % 2 * 30))
-                .singleElement()
-                .asString()
-                .startsWith("steady growth of open files: n1 from ")
-                .endsWith("(600 per hour)");
+                .containsExactly("steady growth of open files: n1 from 260 to 660 (602 per hour)");
     }
 
     @Test

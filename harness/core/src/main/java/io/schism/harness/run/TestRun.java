@@ -272,7 +272,9 @@ public final class TestRun {
             nemesis.stop();
             verdict.faults(
                     nemesis.summary(), failFast.triggered() ? Optional.empty() : planning.missing(nemesis.summary()));
-            nemesis.summary().describeSkipped().forEach(skipped -> log.note("skipped " + skipped));
+            if (!failFast.triggered()) {
+                nemesis.summary().describeSkipped().forEach(skipped -> log.note("skipped " + skipped));
+            }
             if (environment.lossReason().isPresent() || watchdog.threadDied()) {
                 return;
             }
