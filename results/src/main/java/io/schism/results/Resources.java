@@ -66,7 +66,7 @@ public record Resources(List<Sample> samples) {
             this.label = label;
         }
 
-        /** Returns the name for people. */
+        /** Returns the display name. */
         public String label() {
             return label;
         }

@@ -13,8 +13,8 @@ final class EventTimes {
     private long[] times = new long[64];
     private int size;
 
-    // The first entries have been thinned out. For each of them: the number of events dropped before it, and the
-    // longest gap between events since the previous entry.
+    // times[0..thinned) holds the old events that thinOut() kept. dropped[i] counts all events discarded before
+    // times[i], and gaps[i] is the longest gap between consecutive events from times[i - 1] to times[i].
     private int thinned;
     private long[] dropped = new long[0];
     private long[] gaps = new long[0];

@@ -88,7 +88,7 @@ final class HistoryCheck {
     }
 
     /**
-     * Returns the invalid result, with a counterexample from the key that promises the shortest.
+     * Returns the invalid result, with the counterexample of the key for which it is estimated to be shortest.
      *
      * @param invalid the results of keys that were found to be invalid; at least one
      */

@@ -232,8 +232,8 @@ final class UniqueRegister {
     }
 
     /**
-     * Returns the calls in a cycle of compare-and-sets. Call only if the writer of some value belongs to no block (see
-     * the class comment), which implies such a cycle.
+     * Returns the calls in a cycle of compare-and-sets. Call only if some written value cannot be traced back through
+     * compare-and-sets to a write or the initial value, which implies such a cycle.
      */
     private int[] cycle() {
         int[] mark = new int[writer.length];

@@ -259,7 +259,10 @@ final class LeaseCheck {
                 && lease.revocation.completion().index() < call.invocation().index();
     }
 
-    /** Returns a lease's grant, and its last keep-alive and its revocation that completed before a call did. */
+    /**
+     * Returns the calls that show the state of a lease when {@code before} completed: its grant, its latest keep-alive
+     * until then, and its revocation if that had completed.
+     */
     List<Call> witnesses(long id, Call before) {
         Lease lease = leases.getOrDefault(id, new Lease());
         long index = before.completion().index();

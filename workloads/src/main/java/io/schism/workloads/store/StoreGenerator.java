@@ -162,8 +162,8 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * Sends transactions on spare threads without waiting for responses. Half of the spares stay free for blocked
-     * clients.
+     * Sends a burst of concurrent transactions from threads that no client is using. Half of those threads stay free,
+     * so that a client whose request hangs can continue on one of them.
      */
     private Next burst(Context context) {
         KnownState after = known.copy();

@@ -16,7 +16,7 @@ public interface ReportFormat {
     /** Returns what one report is called in help and errors, with its article, such as {@code an Acme test report}. */
     String description();
 
-    /** Returns the name of the workload that reports record. Checker options are validated against it. */
+    /** Returns the workload whose operations these reports contain. It determines which checker options apply. */
     String workload();
 
     /** Returns the checker for the history of a report. */

@@ -97,7 +97,7 @@ final class LoggedRoles {
         private long read;
         private @Nullable RoleChange last;
 
-        /** The most recent tail, in an environment without live log files. */
+        /** The end of the node's log as last fetched. Used only if the log cannot be read as a local file. */
         private String tail = "";
 
         void read(Environment source, Node node) {

@@ -15,7 +15,7 @@ final class HistoryProfile {
     private final boolean guessing;
     private long invocations;
 
-    /** Creates an empty profile, which collects {@link #clues} only if {@code guessing}. */
+    /** Creates an empty profile. If {@code guessing} is true, it also collects the data needed to infer a model. */
     HistoryProfile(boolean guessing) {
         this.guessing = guessing;
     }

@@ -233,7 +233,10 @@ public final class Shrink {
         return false;
     }
 
-    /** Reduces the setup. Returns false if a harness error ended the search early; the result so far is kept. */
+    /**
+     * Reduces the nodes, faults, duration and clients while the run still fails. Returns false if a harness error ended
+     * the search early; the result so far is kept.
+     */
     private boolean reduce() {
         try {
             int nodes = original.number(Setup.NODES);

@@ -145,7 +145,7 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
         return probes.probe(links);
     }
 
-    /** Closes the sessions in the sidecars. */
+    /** Ends the nft and shell processes that were kept open in the nodes' sidecar containers. */
     @Override
     public void close() {
         probes.close();
