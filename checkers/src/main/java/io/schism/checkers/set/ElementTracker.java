@@ -105,9 +105,8 @@ final class ElementTracker {
                 Element element = elements.get(elementIndex);
                 element.absent(retained);
                 if (linearizable && element.missed()) {
-                    findings
-                            .markViolated(); // Later reads decide only whether the element is lost or the read is
-                                             // stale.
+                    // Later reads decide only whether the element is lost or the read is stale.
+                    findings.markViolated();
                 }
             }
         }
