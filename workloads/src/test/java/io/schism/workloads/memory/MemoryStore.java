@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,10 @@ final class MemoryStore implements Keyspace {
     private static final int BUG_PERIOD = 10;
     private static final int STALENESS = 20;
     private static final int BUGGY_NODE = 0;
+
+    /** The bugs that expose an earlier state. Only these pay for a copy of the store at each write. */
+    private static final Set<Bug> NEED_PAST_STATES =
+            EnumSet.of(Bug.STALE_READS, Bug.WRITES_LOST, Bug.POWER_LOST, Bug.OLD_KEYS_LOST);
 
     private final Bug bug;
     private final Deque<TreeMap<String, Entry>> past = new ArrayDeque<>();
@@ -50,8 +56,8 @@ final class MemoryStore implements Keyspace {
 
     @Override
     public List<Entry> range(KeyRange keys) {
-        return entries.values().stream()
-                .filter(entry -> keys.contains(entry.key()))
+        return entries.tailMap(keys.first()).values().stream()
+                .takeWhile(entry -> keys.contains(entry.key()))
                 .toList();
     }
 
@@ -69,13 +75,13 @@ final class MemoryStore implements Keyspace {
                 change.modRevision(),
                 before == null,
                 Optional.ofNullable(before).map(Versioned::of)));
-        afterFirst = afterFirst == null ? new TreeMap<>(entries) : afterFirst;
+        afterFirst = bug == Bug.TORN && afterFirst == null ? new TreeMap<>(entries) : afterFirst;
     }
 
     Ranges.View prefix(String prefix, int node) {
         TreeMap<String, Entry> seen = stale(node) ? past.getFirst() : entries;
-        List<Entry> found = seen.values().stream()
-                .filter(entry -> entry.key().startsWith(prefix))
+        List<Entry> found = seen.tailMap(prefix).values().stream()
+                .takeWhile(entry -> entry.key().startsWith(prefix))
                 .toList();
         return Ranges.View.of(new GetResult(revision, found.size(), false, found));
     }
@@ -118,10 +124,10 @@ final class MemoryStore implements Keyspace {
             return read;
         }
         boolean bugStrikes = ++writes % BUG_PERIOD == 0;
-        TreeMap<String, Entry> before = new TreeMap<>(entries);
+        TreeMap<String, Entry> before = entries;
         entries = lostDisk(node) ? new TreeMap<>() : entries;
         boolean holds = holds(transaction);
-        entries = new TreeMap<>(before);
+        entries = NEED_PAST_STATES.contains(bug) ? new TreeMap<>(before) : before;
         TxnResult response = apply(transaction, holds, bugStrikes && bug == Bug.TORN);
         if (bugStrikes && bug == Bug.WRITES_LOST) {
             entries = before;
