@@ -104,6 +104,7 @@ public enum ErrorKind {
             case "not-sent" -> NOT_SENT;
             case "not applied" -> NOT_APPLIED;
             case "not-leader" -> NOT_LEADER;
+            case "no-leader" -> NO_LEADER;
             case "leader-changed" -> LEADER_CHANGED;
             case "too-many-requests" -> TOO_MANY_REQUESTS;
             case "refused" -> PERMISSION_DENIED;
