@@ -19,6 +19,14 @@
 
   <build>
     <plugins>
+      <!-- Most other modules wait for this one, whose seeded-bug tests are the slowest unit tests. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- The harness tests also run workloads against the in-memory store. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
