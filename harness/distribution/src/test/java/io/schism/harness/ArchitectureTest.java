@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -92,8 +93,14 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideOutsideOfPackages("io.schism.harness.simulation..", "java..", "org.jspecify..")),
         HARNESS_PACKAGES_ARE_LAYERED(ArchitectureTest::layering),
-        PACKAGES_HAVE_NO_CYCLES(
-                () -> slices().matching("io.schism.(*).(**)").should().beFreeOfCycles()),
+        PACKAGES_HAVE_NO_CYCLES(() -> slices().matching("io.schism.(*).(**)")
+                .should()
+                .beFreeOfCycles()
+                // These two are in the api module, below the rest of their package.
+                .ignoreDependency(
+                        DescribedPredicate.alwaysTrue(),
+                        named("io.schism.harness.custom.ClusterClient")
+                                .or(named("io.schism.harness.custom.NotAppliedException")))),
         NOTHING_IS_NAMED_AFTER_ITS_SHAPE(() -> noClasses()
                 .should()
                 .resideInAnyPackage("..util..", "..utils..", "..common..", "..helper..", "..helpers..", "..manager.."));
@@ -123,7 +130,7 @@ class ArchitectureTest {
         return CompositeArchRule.of(rules);
     }
 
-    private static com.tngtech.archunit.base.DescribedPredicate<JavaClass> named(String name) {
+    private static DescribedPredicate<JavaClass> named(String name) {
         return JavaClass.Predicates.equivalentTo(byName(name));
     }
 

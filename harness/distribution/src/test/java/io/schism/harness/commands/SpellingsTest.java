@@ -172,8 +172,12 @@ class SpellingsTest {
                         .get("test")
                         .getCommandSpec()
                         .options())
-                .allSatisfy(option ->
-                        assertThat(run.out()).containsPattern("(?m)^  (-\\w, )?" + option.longestName() + "[= ]"));
+                .allSatisfy(option -> assertThat(run.out())
+                        .containsPattern("(?m)^  (-\\w, )?"
+                                + (option.negatable()
+                                        ? option.longestName().replace("--", "--\\[no-]")
+                                        : option.longestName())
+                                + "[= ]"));
     }
 
     @Test
