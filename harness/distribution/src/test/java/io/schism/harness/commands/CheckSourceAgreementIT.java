@@ -29,9 +29,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that a history gets the same verdict from a run directory as from a plain file. */
+/** Tests that a history gets the same verdict from a run directory as from a plain file. It simulates every
+ * workload with every seeded bug, which is too slow for the default suite. */
 @Timeout(120)
-class CheckSourceAgreementTest {
+class CheckSourceAgreementIT {
     @TempDir
     Path directory;
 
