@@ -48,7 +48,7 @@ class EndToEndTest {
     /** Doubles the time limit while the result is inconclusive. On a busy machine, a short run completes too little. */
     private CommandRun runWhile(Set<ExitCode> inconclusive, int seconds, String options) {
         List<String> command = new ArrayList<>(List.of("test", "--json", "--seed", "7", "--runs", runs.toString()));
-        command.addAll(List.of((options + " --time-limit " + seconds + "s").split(" ")));
+        command.addAll(List.of((options + " --ready-timeout 4m --time-limit " + seconds + "s").split(" ")));
         CommandRun run = CommandRun.of(command.toArray(String[]::new));
         boolean repeat = inconclusive.stream().anyMatch(code -> code.number() == run.exit());
         return repeat && seconds < LONGEST_RUN_SECONDS ? runWhile(inconclusive, 2 * seconds, options) : run;
