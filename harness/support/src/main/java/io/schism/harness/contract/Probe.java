@@ -130,6 +130,11 @@ final class Probe {
         return bounded(what, contract.callTimeout().plus(GRACE), call);
     }
 
+    /** Makes one call that inspects a replica. It may take several requests, so the call timeout does not bound it. */
+    <T> T inspect(String what, Supplier<T> call) {
+        return bounded(what, contract.readyTimeout().plus(GRACE), call);
+    }
+
     private <T> T bounded(String what, Duration limit, Supplier<T> call) {
         FutureTask<T> task = new FutureTask<>(call::get);
         DaemonThread.start("contract", task);

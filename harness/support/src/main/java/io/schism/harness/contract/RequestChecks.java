@@ -251,7 +251,7 @@ record RequestChecks(Probe probe) {
         long revision;
         try (Session session = probe.connect(probe.writableNode())) {
             Replica replica = session.require(Replica.class);
-            revision = probe.retry("reading the status", () -> probe.bounded("status()", replica::status))
+            revision = probe.retry("reading the status", () -> probe.inspect("status()", replica::status))
                     .revision();
         }
         Map<Node, Long> digests = new LinkedHashMap<>();
@@ -260,7 +260,7 @@ record RequestChecks(Probe probe) {
                 Replica replica = session.require(Replica.class);
                 Replica.NodeStatus status =
                         probe.retry("waiting for " + node + " to reach revision " + revision, () -> {
-                            Replica.NodeStatus current = probe.bounded("status()", replica::status);
+                            Replica.NodeStatus current = probe.inspect("status()", replica::status);
                             if (current.revision() < revision) {
                                 throw new StoreException(Kind.OTHER, "it is at revision " + current.revision(), null);
                             }
@@ -270,7 +270,7 @@ record RequestChecks(Probe probe) {
                 // A node that keeps only its latest digest may have moved on.
                 probe.retry(
                                 "reading the digest of " + node,
-                                () -> probe.bounded("digest()", () -> replica.digest(revision)))
+                                () -> probe.inspect("digest()", () -> replica.digest(revision)))
                         .filter(digest -> digest.revision() == revision)
                         .ifPresent(digest -> digests.put(node, digest.value()));
             }
