@@ -259,6 +259,7 @@ class CampaignIT {
         List<String> command =
                 new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
         command.addAll(third.arguments());
+        command.addAll(List.of("--fail-fast", "--no-keep-data"));
         command.addAll(
                 List.of("--json", "--runs", directory().path().resolve("runs").toString()));
         Files.writeString(
