@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 public final class Readiness {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration EXIT_GRACE = Duration.ofSeconds(2);
     private static final int LOG_TAIL_LINES = 15;
 
     private Readiness() {}
@@ -51,7 +52,14 @@ public final class Readiness {
             missing.forEach(node -> failOnFatalError(environment, system, node));
             Optional<Node> dead = detector.first(missing);
             if (dead.isPresent()) {
+                // The operating system reports the exit before the JVM does, so the system may need a moment to know
+                // why.
+                long explainBy = System.nanoTime() + (system instanceof Lifecycle ? EXIT_GRACE.toNanos() : 0);
                 failOnFatalError(environment, system, dead.get());
+                while (System.nanoTime() < explainBy) {
+                    pause();
+                    failOnFatalError(environment, system, dead.get());
+                }
                 throw new EnvironmentException(dead.get() + " exited before " + system.name()
                         + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LOG_TAIL_LINES));
             }
