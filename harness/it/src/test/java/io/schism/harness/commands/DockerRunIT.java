@@ -105,6 +105,7 @@ class DockerRunIT {
                 "--nodes=3",
                 "--faults=partition,pause,clock",
                 "--fault-interval=1s",
+                "--keep-quorum", // so that operations keep succeeding
                 "--time-limit=90s",
                 "--runs=" + runs);
         return Await.until(
