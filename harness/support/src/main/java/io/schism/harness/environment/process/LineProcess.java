@@ -12,9 +12,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +25,6 @@ public final class LineProcess {
     private final Process process;
     private final Writer commands;
     private final BufferedReader responses;
-
-    /** Reads on another thread, because a read from a pipe has no timeout. The thread ends when it is idle. */
-    private final Executor reader = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> DaemonThread.of("schism-line-reader", task));
 
     private boolean timedOut;
 
@@ -64,7 +52,10 @@ public final class LineProcess {
 
     @Nullable String receive(Duration timeout) throws IOException {
         if (!timedOut) {
-            CompletableFuture<Optional<String>> line = CompletableFuture.supplyAsync(this::readLine, reader);
+            // A read from a pipe has no timeout, so it runs on a thread of its own, which ends with the read.
+            CompletableFuture<Optional<String>> line = CompletableFuture.supplyAsync(
+                    this::readLine,
+                    task -> DaemonThread.of("schism-line-reader", task).start());
             try {
                 return line.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                         .join()

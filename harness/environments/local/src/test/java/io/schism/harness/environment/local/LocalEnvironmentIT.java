@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -208,16 +209,19 @@ final class LocalEnvironmentIT {
         startCluster(SLEEPER);
         environment.close();
         long descriptors = entries(Path.of("/proc/self/fd"));
-        long threads = entries(Path.of("/proc/self/task"));
+        Set<Thread> threads = Thread.getAllStackTraces().keySet();
         for (int i = 0; i < 20; i++) {
             startCluster(SLEEPER);
             environment.close();
         }
         assertThat(ProcessHandle.current().children()).isEmpty();
-        // The JVM keeps a few process reaper and compiler threads. A leak in each of the 20 clusters would add at least
-        // 20 threads or file descriptors.
+        // A leak in each of the 20 clusters would add at least 20 threads or file descriptors. The JDK's process
+        // reapers are pooled, so their number says nothing about a leak.
         assertThat(entries(Path.of("/proc/self/fd"))).isLessThan(descriptors + 20);
-        assertThat(entries(Path.of("/proc/self/task"))).isLessThan(threads + 20);
+        assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(
+                        thread -> !threads.contains(thread) && !thread.getName().startsWith("process reaper"))
+                .hasSizeLessThan(10);
     }
 
     private static long entries(Path directory) throws IOException {
