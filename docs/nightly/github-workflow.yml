@@ -22,13 +22,13 @@ jobs:
       - name: Restore the results of earlier campaigns
         uses: actions/cache/restore@v4
         with:
-          path: runs/night/*/night.jsonl
+          path: runs/campaigns/*/campaign.jsonl
           key: nights-${{ github.run_id }}
           restore-keys: nights-
-      - run: rm -rf "runs/night/$(date -d '12 hours ago' +%F)" # start over if today's campaign is in the cache
+      - run: rm -rf "runs/campaigns/$(date -d '12 hours ago' +%F)" # start over if today's campaign is in the cache
       # Any verdict (0 valid, 1 invalid, 2 unknown) completes the shard; the job "whole" reports the result.
       - run: ./schism nightly --budget 5h --shard ${{ matrix.shard }}/3 --runs runs --keep 2GB || [ $? -le 2 ]
-      - run: mkdir part && mv "$(ls -d runs/night/* | tail -n 1)" part/${{ matrix.shard }}
+      - run: mkdir part && mv "$(ls -d runs/campaigns/* | tail -n 1)" part/${{ matrix.shard }}
       - uses: actions/upload-artifact@v4
         with:
           name: part-${{ matrix.shard }}
@@ -45,18 +45,18 @@ jobs:
         with: {path: parts, merge-multiple: true}
       - uses: actions/cache/restore@v4
         with:
-          path: runs/night/*/night.jsonl
+          path: runs/campaigns/*/campaign.jsonl
           key: nights-${{ github.run_id }}
           restore-keys: nights-
-      - run: rm -rf "runs/night/$(date -d '12 hours ago' +%F)"
+      - run: rm -rf "runs/campaigns/$(date -d '12 hours ago' +%F)"
       - run: ./schism nightly merge parts/* --runs runs
       - uses: actions/cache/save@v4
         if: always()
         with:
-          path: runs/night/*/night.jsonl
+          path: runs/campaigns/*/campaign.jsonl
           key: nights-${{ github.run_id }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: night
-          path: runs/night
+          path: runs/campaigns

@@ -1,6 +1,6 @@
 # Runs a campaign in three shards, one per pod. Nodes are processes in the pod's unprivileged container.
 # Before: build the image with ./schism images --harness, push it to your registry, and set its name below.
-# After: schism nightly merge /runs/JOB-NAME/part-*/night/DATE --runs /runs/whole
+# After: schism nightly merge /runs/JOB-NAME/part-*/campaigns/DATE --runs /runs/whole
 # Each pod starts from the merged results of earlier campaigns, so that all pods compute the same plan.
 apiVersion: batch/v1
 kind: Job
@@ -23,8 +23,8 @@ spec:
           args:
             - |
               part="/runs/$JOB/part-$JOB_COMPLETION_INDEX"
-              if [ -d /runs/whole/night ] && ! [ -d "$part" ]; then
-                mkdir -p "$part" && (cd /runs/whole && cp --parents night/*/night.jsonl "$part")
+              if [ -d /runs/whole/campaigns ] && ! [ -d "$part" ]; then
+                mkdir -p "$part" && (cd /runs/whole && cp --parents campaigns/*/campaign.jsonl "$part")
               fi
               schism nightly --budget 8h --shard "$((JOB_COMPLETION_INDEX + 1))/3" --runs "$part" || [ $? -le 2 ]
           env:

@@ -80,7 +80,7 @@ public enum Coverage {
         this.legacyKey = legacyKey;
     }
 
-    /** Returns the stable key used in {@code verdict.json} and {@code night.jsonl}. */
+    /** Returns the stable key used in {@code verdict.json} and {@code campaign.jsonl}. */
     public String id() {
         return id;
     }

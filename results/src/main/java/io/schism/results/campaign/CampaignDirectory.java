@@ -24,11 +24,19 @@ import java.util.stream.Stream;
 
 /**
  * The directory of one campaign (the series of runs made by the {@code nightly} command), such as
- * {@code RUNS/night/2026-12-17/}. It holds {@code night.jsonl} (one line per run), the runs and the reports. All paths
+ * {@code RUNS/campaigns/2026-12-17/}. It holds {@code campaign.jsonl} (one line per run), the runs and the reports. All paths
  * in it are relative, so it can be moved or archived. Only one process may use it at a time.
  */
 public final class CampaignDirectory {
-    private static final String CAMPAIGNS_DIRECTORY = "night";
+    private static final String CAMPAIGNS_DIRECTORY = "campaigns";
+    private static final String RUNS_FILE = "campaign.jsonl";
+    private static final String PAGE = "campaign.html";
+
+    // The names that earlier releases used.
+    private static final String LEGACY_DIRECTORY = "night";
+    private static final String LEGACY_RUNS_FILE = "night.jsonl";
+    private static final String LEGACY_PAGE = "night.html";
+
     /** A campaign that starts before this hour is filed under the previous day. */
     private static final int NOON = 12;
 
@@ -78,7 +86,7 @@ public final class CampaignDirectory {
                     .map(CampaignRun::started)
                     .min(Comparator.naturalOrder())
                     .orElseThrow(() -> new IllegalArgumentException(
-                            part + " contains no campaign runs; pass the directory that contains night.jsonl"));
+                            part + " contains no campaign runs; pass the directory that contains campaign.jsonl"));
             days.putIfAbsent(dayOf(began), part);
         }
         if (days.size() > 1) {
@@ -92,14 +100,19 @@ public final class CampaignDirectory {
 
     /** Returns all campaigns before this one, newest first. */
     public List<CampaignDirectory> earlier() {
-        return in(Objects.requireNonNull(path.getParent())).stream()
-                .filter(campaign -> campaign.day().compareTo(day()) < 0)
-                .toList();
+        Path parent = Objects.requireNonNull(path.getParent());
+        return (parent.endsWith(CAMPAIGNS_DIRECTORY) ? all(Objects.requireNonNull(parent.getParent())) : in(parent))
+                .stream()
+                        .filter(campaign -> campaign.day().compareTo(day()) < 0)
+                        .toList();
     }
 
     /** Returns all campaigns in a runs directory, newest first. */
     public static List<CampaignDirectory> all(Path runs) {
-        return in(runs.resolve(CAMPAIGNS_DIRECTORY));
+        return Stream.of(CAMPAIGNS_DIRECTORY, LEGACY_DIRECTORY)
+                .flatMap(name -> in(runs.resolve(name)).stream())
+                .sorted(Comparator.comparing(CampaignDirectory::day).reversed())
+                .toList();
     }
 
     private static List<CampaignDirectory> in(Path campaigns) {
@@ -108,9 +121,9 @@ public final class CampaignDirectory {
         }
         try (Stream<Path> directories = Files.list(campaigns)) {
             return directories
-                    .filter(directory -> Files.isRegularFile(directory.resolve("night.jsonl")))
                     .sorted(Comparator.reverseOrder())
                     .map(CampaignDirectory::new)
+                    .filter(campaign -> Files.isRegularFile(campaign.runsFile()))
                     .toList();
         } catch (IOException e) {
             throw new RunStoreException("cannot list the campaigns in", campaigns, e);
@@ -120,6 +133,22 @@ public final class CampaignDirectory {
     /** Returns the directory's path. */
     public Path path() {
         return path;
+    }
+
+    /** Returns the path of the HTML report. */
+    public Path page() {
+        return file(PAGE, LEGACY_PAGE);
+    }
+
+    /** Returns the path of the file that has one line per run. */
+    public Path runsFile() {
+        return file(RUNS_FILE, LEGACY_RUNS_FILE);
+    }
+
+    /** Returns the path of a file in this directory: under the name of an earlier release if only that exists. */
+    public Path file(String name, String legacyName) {
+        return path.resolve(
+                !Files.exists(path.resolve(name)) && Files.exists(path.resolve(legacyName)) ? legacyName : name);
     }
 
     /** Returns the day on which the campaign began. */
@@ -176,12 +205,12 @@ public final class CampaignDirectory {
 
     /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
     public List<CampaignRun> runs() {
-        return JsonLines.read(path.resolve("night.jsonl"), CampaignRun.class);
+        return JsonLines.read(runsFile(), CampaignRun.class);
     }
 
-    /** Appends a run to {@code night.jsonl}. */
+    /** Appends a run to {@code campaign.jsonl}. */
     public void add(CampaignRun run) {
-        JsonLines.add(path.resolve("night.jsonl"), run);
+        JsonLines.add(runsFile(), run);
     }
 
     /** Writes a file in this directory atomically. */
@@ -196,7 +225,7 @@ public final class CampaignDirectory {
 
     /** Writes the HTML report and the files for CI and monitoring. */
     public void write(CampaignReport report) {
-        write("night.html", report.html());
+        write(PAGE, report.html());
         write("summary.md", CampaignExports.markdown(report));
         write("junit.xml", CampaignExports.junit(report));
         write("trend.jsonl", report.comparisons().lines());

@@ -86,12 +86,12 @@ final class CampaignExports {
         StringBuilder text = new StringBuilder();
         metric(text, "verdict", "Verdict of the campaign: 0 valid, 1 invalid, 2 unknown.");
         int verdict = campaign.verdict() == Verdict.VALID ? 0 : campaign.verdict() == Verdict.INVALID ? 1 : 2;
-        text.append("schism_night_verdict ").append(verdict).append('\n');
+        text.append("schism_campaign_verdict ").append(verdict).append('\n');
         metric(text, "runs", "Runs by verdict; failed means that the run ended without a verdict.");
         Map<String, Long> runsByVerdict = campaign.runs().stream()
                 .collect(Collectors.groupingBy(CampaignRun::status, TreeMap::new, Collectors.counting()));
         runsByVerdict.forEach(
-                (word, runs) -> text.append("schism_night_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
+                (word, runs) -> text.append("schism_campaign_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
         metric(
                 text,
                 "failure_kinds",
@@ -99,24 +99,25 @@ final class CampaignExports {
         long newKinds = campaign.kinds().stream()
                 .filter(kind -> kind.isNew() && kind.bug().isEmpty())
                 .count();
-        text.append("schism_night_failure_kinds{new=\"true\"} %d\nschism_night_failure_kinds{new=\"false\"} %d\n"
+        text.append("schism_campaign_failure_kinds{new=\"true\"} %d\nschism_campaign_failure_kinds{new=\"false\"} %d\n"
                 .formatted(newKinds, campaign.kinds().size() - newKinds));
-        metric(text, "canary_found", "1 if the canary's seeded bug was detected, otherwise 0.");
-        text.append("schism_night_canary_found ")
+        metric(text, "canary_detected", "1 if the canary's seeded bug was detected, otherwise 0.");
+        text.append("schism_campaign_canary_detected ")
                 .append(campaign.canaryDetected() ? 1 : 0)
                 .append('\n');
         metric(
                 text,
-                "figure",
+                "median",
                 "Median over the runs of a workload on a target, in operations per second or in seconds.");
         campaign.comparisons()
                 .medians()
-                .forEach(median -> text.append("schism_night_figure{place=\"%s\",workload=\"%s\",figure=\"%s\"} %s\n"
-                        .formatted(
-                                label(median.target()),
-                                label(median.workload()),
-                                median.metric(),
-                                String.format(Locale.ROOT, "%.6g", median.value()))));
+                .forEach(median ->
+                        text.append("schism_campaign_median{target=\"%s\",workload=\"%s\",metric=\"%s\"} %s\n"
+                                .formatted(
+                                        label(median.target()),
+                                        label(median.workload()),
+                                        median.metric(),
+                                        String.format(Locale.ROOT, "%.6g", median.value()))));
         return text.toString();
     }
 
@@ -131,7 +132,7 @@ final class CampaignExports {
     }
 
     private static void metric(StringBuilder text, String name, String help) {
-        text.append("# HELP schism_night_%s %s\n# TYPE schism_night_%s gauge\n".formatted(name, help, name));
+        text.append("# HELP schism_campaign_%s %s\n# TYPE schism_campaign_%s gauge\n".formatted(name, help, name));
     }
 
     private static String label(String value) {

@@ -288,7 +288,7 @@ public final class CampaignReport {
         }
     }
 
-    /** Returns {@code night.html}, a self-contained page. */
+    /** Returns {@code campaign.html}, a self-contained page. */
     public String html() {
         return Page.plain("Nightly campaign " + day + ": " + verdict().id(), "campaign", this);
     }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a campaign: a line of {@code night.jsonl}. Immutable.
+ * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
  *
  * @param number its 1-based number in the campaign's plan; 0 for a canary
  * @param target the system and environment under test: {@code etcd 3.4.23, local}
@@ -82,7 +82,7 @@ public record CampaignRun(
         public static final Explanation NONE = new Explanation("", "", "", "");
     }
 
-    /** The value stored in {@code night.jsonl} in place of the verdict if the run ended without one. */
+    /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
     private static final String FAILED = "failed";
 
     /** Successful operations per second. */

@@ -143,11 +143,11 @@ final class Comparisons {
     private static void lines(String day, List<CampaignRun> runs, StringBuilder lines) {
         grouped(runs).values().forEach(group -> {
             Map<String, Object> line = new LinkedHashMap<>();
-            line.put("night", day);
-            line.put("place", group.get(0).target());
+            line.put("campaign", day);
+            line.put("target", group.get(0).target());
             line.put("workload", group.get(0).workload());
             line.put("runs", group.size());
-            line.put("broke", group.stream().filter(CampaignRun::hasFailure).count());
+            line.put("failures", group.stream().filter(CampaignRun::hasFailure).count());
             for (Metric metric : Metric.values()) {
                 double[] values = metric.of(group);
                 if (values.length > 0) {

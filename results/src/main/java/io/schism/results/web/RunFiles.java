@@ -25,8 +25,8 @@ import java.util.zip.ZipOutputStream;
 /** Serves the contents of the runs directory: directory listings, files, and runs as zip archives. */
 final class RunFiles {
     /** The paths of pages that Schism writes: campaign pages, and reports of standalone, campaign and shrink runs. */
-    private static final Pattern GENERATED_PAGES = Pattern.compile("night/[^/]+/night\\.html"
-            + "|(night/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/runs/[^/]+/[^/]+/)*report\\.html");
+    private static final Pattern GENERATED_PAGES = Pattern.compile("(campaigns|night)/[^/]+/(campaign|night)\\.html"
+            + "|((campaigns|night)/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/runs/[^/]+/[^/]+/)*report\\.html");
 
     private RunFiles() {}
 

@@ -38,10 +38,7 @@ final class RunList {
         int from = Math.min((query.page() - 1) * PAGE_SIZE, matching.size());
         int to = Math.min(from + PAGE_SIZE, matching.size());
         Model model = new Model(
-                campaigns.stream()
-                        .limit(MAX_CAMPAIGNS)
-                        .map(CampaignDirectory::day)
-                        .toList(),
+                campaigns.stream().limit(MAX_CAMPAIGNS).map(CampaignLink::of).toList(),
                 query.first("text"),
                 choices(List.of("valid", "invalid", "unknown", "none"), query.first("verdict")),
                 choices(names(runs, RunInfo::workload), query.first("workload")),
@@ -173,7 +170,7 @@ final class RunList {
             boolean report) {}
 
     private record Model(
-            List<String> campaigns,
+            List<CampaignLink> campaigns,
             String text,
             List<Choice> verdicts,
             List<Choice> workloads,
@@ -183,4 +180,14 @@ final class RunList {
             String newer,
             String older,
             boolean none) {}
+
+    /** A campaign's name, and the path of its page relative to the runs directory. */
+    record CampaignLink(String name, String page) {
+        static CampaignLink of(CampaignDirectory campaign) {
+            Path page = campaign.page();
+            return new CampaignLink(
+                    campaign.day(),
+                    page.subpath(page.getNameCount() - 3, page.getNameCount()).toString());
+        }
+    }
 }

@@ -9,12 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the format of {@code night.jsonl}. Campaigns written by older versions must stay readable. */
+/** Tests the format of {@code campaign.jsonl}. Campaigns written by older versions must stay readable. */
 class CampaignDirectoryTest {
     private static final String BROKEN = """
             {"number":3,"place":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
@@ -39,9 +40,24 @@ class CampaignDirectoryTest {
     Path directory;
 
     @Test
+    void findsCampaignsUnderTheFileNamesOfEarlierReleases() throws IOException {
+        Path old = Files.createDirectories(directory.resolve("night/2026-12-20"));
+        Files.writeString(old.resolve("night.jsonl"), BROKEN);
+        Files.writeString(old.resolve("night.html"), "");
+
+        List<CampaignDirectory> earlier =
+                CampaignDirectory.of(directory, LocalDate.of(2026, 12, 21)).earlier();
+
+        assertThat(earlier).singleElement().satisfies(campaign -> {
+            assertThat(campaign.runs()).hasSize(1);
+            assertThat(campaign.page()).isEqualTo(old.resolve("night.html"));
+        });
+    }
+
+    @Test
     void readsLegacyKeysAndWritesCurrentOnes() throws IOException {
         // Given two runs and a truncated line
-        Path file = directory.resolve("night.jsonl");
+        Path file = directory.resolve("campaign.jsonl");
         Files.writeString(file, BROKEN + FAILED + "{\"number\":5,\"pla");
         CampaignDirectory campaign = CampaignDirectory.at(directory);
 

@@ -258,10 +258,10 @@ class CampaignReportTest {
 
         assertThat(CampaignExports.prometheus(report()))
                 .contains(
-                        "schism_night_verdict 1\n",
-                        "schism_night_runs{verdict=\"valid\"} 1\n",
-                        "schism_night_failure_kinds{new=\"true\"} 1\n",
-                        "{place=\"etcd, local\",workload=\"store\",figure=\"p99_seconds\"} 0.0125000\n");
+                        "schism_campaign_verdict 1\n",
+                        "schism_campaign_runs{verdict=\"valid\"} 1\n",
+                        "schism_campaign_failure_kinds{new=\"true\"} 1\n",
+                        "{target=\"etcd, local\",workload=\"store\",metric=\"p99_seconds\"} 0.0125000\n");
     }
 
     private CampaignReport report() {

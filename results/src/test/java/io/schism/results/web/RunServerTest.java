@@ -75,21 +75,22 @@ class RunServerTest {
 
     @Test
     void showsCampaignsAndTheirRuns() throws IOException {
-        Path campaign = directory.resolve("runs/night/2026-12-17");
+        Path campaign = directory.resolve("runs/campaigns/2026-12-17");
         Path run = Files.createDirectories(campaign.resolve("runs/store/1/nodes"));
-        Files.writeString(campaign.resolve("night.jsonl"), "");
-        Files.writeString(campaign.resolve("night.html"), "<h1>Night</h1>");
+        Files.writeString(campaign.resolve("campaign.jsonl"), "");
+        Files.writeString(campaign.resolve("campaign.html"), "<h1>Night</h1>");
         Files.writeString(run.resolveSibling("report.html"), "<h1>Run</h1>");
         Files.writeString(run.resolve("report.html"), "<script>alert(1)</script>");
         Files.writeString(
                 Files.createDirectories(campaign.resolve("part-1/runs/store/2")).resolve("report.html"),
                 "<h1>Part</h1>");
 
-        assertThat(get("/")).contains("/runs/night/2026-12-17/night.html");
-        assertThat(get("/runs/night/2026-12-17/night.html")).contains("text/html");
-        assertThat(get("/runs/night/2026-12-17/runs/store/1/report.html")).contains("text/html");
-        assertThat(get("/runs/night/2026-12-17/runs/store/1/nodes/report.html")).contains("text/plain");
-        assertThat(get("/runs/night/2026-12-17/part-1/runs/store/2/report.html"))
+        assertThat(get("/")).contains("/runs/campaigns/2026-12-17/campaign.html");
+        assertThat(get("/runs/campaigns/2026-12-17/campaign.html")).contains("text/html");
+        assertThat(get("/runs/campaigns/2026-12-17/runs/store/1/report.html")).contains("text/html");
+        assertThat(get("/runs/campaigns/2026-12-17/runs/store/1/nodes/report.html"))
+                .contains("text/plain");
+        assertThat(get("/runs/campaigns/2026-12-17/part-1/runs/store/2/report.html"))
                 .contains("text/html");
     }
 

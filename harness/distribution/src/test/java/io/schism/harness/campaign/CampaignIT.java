@@ -71,7 +71,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(Verdict.VALID);
-        assertThat(directory().path().resolve("night.html")).content().contains("Passing workloads", "store");
+        assertThat(directory().path().resolve("campaign.html")).content().contains("Passing workloads", "store");
         assertThat(directory().path().resolve("junit.xml")).content().contains("failures=\"0\" errors=\"0\"");
         assertThat(lines)
                 .as("the canary is not reported as a failure")
@@ -90,7 +90,7 @@ class CampaignIT {
         assertThat(directory().path().resolve("junit.xml"))
                 .content()
                 .contains("errors=\"1\"", "the campaign was stopped");
-        assertThat(directory().path().resolve("metrics.prom")).content().contains("schism_night_verdict 2\n");
+        assertThat(directory().path().resolve("metrics.prom")).content().contains("schism_campaign_verdict 2\n");
 
         assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(2))
                         .verdict())
@@ -232,7 +232,7 @@ class CampaignIT {
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
         List<CampaignRun> before = directory().runs();
         Files.writeString(
-                directory().path().resolve("night.jsonl"), "{\"torn", java.nio.file.StandardOpenOption.APPEND);
+                directory().path().resolve("campaign.jsonl"), "{\"torn", java.nio.file.StandardOpenOption.APPEND);
 
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
 
@@ -246,9 +246,9 @@ class CampaignIT {
     void adoptsOrphanedRun() throws IOException {
         // Given a campaign that was killed during its third run, which then finished as an orphan and found a bug
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
-        List<String> lines = Files.readAllLines(directory().path().resolve("night.jsonl"));
+        List<String> lines = Files.readAllLines(directory().path().resolve("campaign.jsonl"));
         CampaignRun third = directory().runs().get(2);
-        Files.write(directory().path().resolve("night.jsonl"), lines.subList(0, 2));
+        Files.write(directory().path().resolve("campaign.jsonl"), lines.subList(0, 2));
         Files.writeString(
                 directory().path().resolve("last-run.json"),
                 Json.line(Map.of(
@@ -333,7 +333,7 @@ class CampaignIT {
     @Test
     void survivesFullDiskWithoutLosingRuns() throws Exception {
         // Given a disk with room for five runs, which another process fills during the third
-        Path disk = Files.createDirectories(runs.resolve("night"));
+        Path disk = Files.createDirectories(runs.resolve("campaigns"));
         assumeTrue(
                 succeeds("mount", "-t", "tmpfs", "-o", "size=6m", "tmpfs", disk.toString()),
                 "needs root, to mount a small disk");

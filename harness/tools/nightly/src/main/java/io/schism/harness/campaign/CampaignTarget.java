@@ -48,7 +48,8 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
      */
     private static final String CORRUPT_FILE_PREFIX = "corrupt-file:";
 
-    private static final String FILE = "places.jsonl";
+    private static final String FILE = "targets.jsonl";
+    private static final String LEGACY_FILE = "places.jsonl";
 
     CampaignTarget {
         name = Aliases.campaignTarget(name);
@@ -277,7 +278,7 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
 
     /** Reads the targets that {@link #write} stored; empty if the file is missing. */
     static List<CampaignTarget> read(Path campaign) {
-        return JsonLines.read(campaign.resolve(FILE), CampaignTarget.class);
+        return JsonLines.read(CampaignDirectory.at(campaign).file(FILE, LEGACY_FILE), CampaignTarget.class);
     }
 
     /**

@@ -4,10 +4,12 @@ import io.schism.checkers.Verdict;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignRun;
+import io.schism.results.store.RunStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -50,6 +52,25 @@ final class DiskBudget {
             }
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
+        }
+    }
+
+    /** Performs a write. If the disk is full, prunes old runs and retries until the budget is spent. */
+    void retryIfFull(TimeBudget time, Runnable write) {
+        for (boolean logged = false; true; logged = true) {
+            try {
+                write.run();
+                return;
+            } catch (RunStoreException e) {
+                if (time.stopped() || time.left().isZero()) {
+                    throw e;
+                }
+                if (!logged) {
+                    progress.accept(e.getMessage() + "; freeing disk space and retrying");
+                }
+                enforce();
+                TimeBudget.pause(Duration.ofSeconds(5));
+            }
         }
     }
 

@@ -34,7 +34,7 @@ public final class MergedCampaign {
     /**
      * Merges the shards and writes the report.
      *
-     * @param shardDirectories the shard directories, each with a {@code night.jsonl}
+     * @param shardDirectories the shard directories, each with a {@code campaign.jsonl}
      * @param campaign the destination; replaced only if the shards contain all of its runs, so a merge can be repeated
      * @throws IllegalArgumentException if the shards do not belong to one campaign
      */

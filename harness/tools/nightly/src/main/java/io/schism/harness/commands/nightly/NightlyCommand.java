@@ -73,7 +73,7 @@ public final class NightlyCommand extends Subcommand {
     @Option(
             names = "--runs",
             paramLabel = "DIR",
-            description = "Write the campaign to DIR/night/DATE (default: ./runs).")
+            description = "Write the campaign to DIR/campaigns/DATE (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Option(names = "--no-fail-fast", description = "Let each run continue after its first violation.")
@@ -110,7 +110,7 @@ public final class NightlyCommand extends Subcommand {
     static int printResult(CampaignDirectory directory, CampaignReport report, PrintWriter out) {
         out.println();
         out.println(report.verdict().id().toUpperCase(Locale.ROOT) + "  " + report.reason());
-        out.println("report  " + directory.path().resolve("night.html"));
+        out.println("report  " + directory.page());
         String summary = System.getenv("GITHUB_STEP_SUMMARY");
         if (summary != null && !summary.isEmpty()) {
             try {

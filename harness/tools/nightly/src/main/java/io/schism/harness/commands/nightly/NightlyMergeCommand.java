@@ -17,13 +17,13 @@ final class NightlyMergeCommand extends Subcommand {
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
-            description = "Shard directories, such as runs/night/2026-12-17 from each machine.")
+            description = "Shard directories, such as runs/campaigns/2026-12-17 from each machine.")
     private List<Path> shards = List.of();
 
     @Option(
             names = "--runs",
             paramLabel = "DIR",
-            description = "Write the merged campaign to DIR/night/DATE (default: ./runs).")
+            description = "Write the merged campaign to DIR/campaigns/DATE (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Override

@@ -1,0 +1,98 @@
+package io.schism.harness.campaign;
+
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignReport;
+import io.schism.results.campaign.CampaignRun;
+import io.schism.results.store.RunStore;
+import io.schism.results.store.RunStoreException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Shrinks the new failures of a campaign within a share of its budget. Only {@link #stop} is thread-safe. */
+final class FailureShrinker {
+    /** Once there is a new kind of failure, {@code budget / SHRINK_BUDGET_DIVISOR} is reserved for shrinking. */
+    private static final int SHRINK_BUDGET_DIVISOR = 4;
+    /** The minimum time needed to reproduce a failure and try a smaller plan. */
+    private static final Duration MIN_SHRINK_TIME = Duration.ofMinutes(3);
+
+    private final Plugins plugins;
+    private final List<String> schism;
+    private final CampaignDirectory campaignDirectory;
+    private final TimeBudget time;
+    private final Consumer<String> progress;
+    /** The kinds of failure that this process has tried to shrink. */
+    private final Set<String> shrunk = new HashSet<>();
+
+    private boolean failFast = true;
+    private volatile Optional<Shrink> shrinking = Optional.empty();
+
+    FailureShrinker(
+            Plugins plugins,
+            List<String> schism,
+            CampaignDirectory campaignDirectory,
+            TimeBudget time,
+            Consumer<String> progress) {
+        this.plugins = plugins;
+        this.schism = List.copyOf(schism);
+        this.campaignDirectory = campaignDirectory;
+        this.time = time;
+        this.progress = progress;
+    }
+
+    void failFast(boolean enabled) {
+        failFast = enabled;
+    }
+
+    /** Stops the current search, if there is one. */
+    void stop() {
+        shrinking.ifPresent(Shrink::stop);
+    }
+
+    /**
+     * Shrinks each new kind of failure once, when only the time reserved for shrinking remains. Time that shrinking
+     * does not use goes to more runs.
+     */
+    void shrinkNewFailures(CampaignReport report) {
+        if (time.hasTimeForRun(time.total().dividedBy(SHRINK_BUDGET_DIVISOR))) {
+            return;
+        }
+        List<CampaignRun> kinds = report.toShrink().stream()
+                .filter(run -> !shrunk.contains(run.kind()))
+                .toList();
+        for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
+            shrunk.add(kinds.get(i).kind());
+            shrink(kinds.get(i), time.left().dividedBy(kinds.size() - i));
+        }
+    }
+
+    /** Searches for the smallest run that fails in the same way. */
+    private void shrink(CampaignRun run, Duration share) {
+        if (share.compareTo(MIN_SHRINK_TIME) < 0) {
+            progress.accept("not enough time left to shrink " + run.directory() + "; run schism shrink on it later");
+            return;
+        }
+        try {
+            Shrink shrink = new Shrink(
+                    plugins,
+                    schism,
+                    RunStore.open(campaignDirectory.path().resolve(run.directory())),
+                    share,
+                    line -> progress.accept("        " + line));
+            shrink.failFast(failFast);
+            shrinking = Optional.of(shrink);
+            if (!time.stopped()) {
+                shrink.run();
+            }
+        } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
+            progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());
+        } finally {
+            shrinking = Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.schism.harness.campaign;
+
+import io.schism.checkers.Verdict;
+import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.campaign.RunProcess.Outcome;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.provider.EnvironmentProvider;
+import io.schism.harness.environment.provider.Placement;
+import io.schism.harness.recognition.Recognition;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.FaultWindow;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignRun;
+import io.schism.results.campaign.CampaignRun.Explanation;
+import io.schism.results.store.RunStore;
+import io.schism.results.store.RunStoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Executes the runs of a campaign one at a time, and records them in its directory. Not thread-safe. */
+final class RunExecutor {
+    private static final int MAX_CANARY_ATTEMPTS = 4;
+    /**
+     * The number of consecutive harness errors after which a target (a system in one environment) is skipped for a
+     * while; Docker may be down or the disk full.
+     */
+    private static final int MAX_CONSECUTIVE_ERRORS = 3;
+
+    private static final Duration TARGET_BACKOFF = Duration.ofMinutes(10);
+
+    private final Matrix matrix;
+    private final CampaignDirectory campaignDirectory;
+    private final RunProcess process;
+    private final TimeBudget time;
+    private final DiskBudget disk;
+    private final Consumer<String> progress;
+
+    RunExecutor(
+            Matrix matrix,
+            CampaignDirectory campaignDirectory,
+            RunProcess process,
+            TimeBudget time,
+            DiskBudget disk,
+            Consumer<String> progress) {
+        this.matrix = matrix;
+        this.campaignDirectory = campaignDirectory;
+        this.process = process;
+        this.time = time;
+        this.disk = disk;
+        this.progress = progress;
+    }
+
+    /** Verifies that the campaign can detect a bug, by retrying the canary until it is invalid. */
+    void canary() {
+        Optional<KnownBugs.Canary> canary = BugCatalog.of(matrix.plugins()).canary();
+        if (canary.isEmpty()) {
+            progress.accept("no installed system has a canary, so the campaign cannot be valid");
+            return;
+        }
+        List<String> arguments = new ArrayList<>(List.of("test"));
+        arguments.addAll(canary.get().arguments());
+        PlannedRun planned = new PlannedRun(
+                "canary, " + canary.get().description(), canary.get().workload(), List.of(), arguments);
+        long previousAttempts =
+                campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
+        boolean detected =
+                campaignDirectory.runs().stream().anyMatch(run -> run.canary() && run.verdict() == Verdict.INVALID);
+        for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !time.stopped(); i++) {
+            detected = executeAndRecord(0, planned).verdict() == Verdict.INVALID;
+        }
+    }
+
+    CampaignRun executeAndRecord(int number, PlannedRun planned) {
+        Instant started = Instant.now();
+        CampaignRun run = execute(number, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), started);
+        disk.retryIfFull(time, () -> campaignDirectory.add(run));
+        process.recorded();
+        long left = time.left().toMinutes();
+        progress.accept(String.format(
+                "%-7s %4d s  %-22s %-18s %s%s",
+                run.status(),
+                run.duration().toSeconds(),
+                run.target(),
+                run.workload(),
+                String.join(" ", run.faults()),
+                "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
+        if (run.canary()) {
+            progress.accept("        " + run.outcome());
+        } else if (run.hasFailure() || run.verdict() != Verdict.VALID) {
+            String bug = run.explanation().bug();
+            progress.accept("        " + (bug.isEmpty() ? "" : "known bug " + bug + ": ") + run.reason());
+        }
+        return run;
+    }
+
+    /**
+     * Executes the run. Unless the run is invalid, also checks it against the latency, outage and error limits of
+     * {@code nightly.yaml}.
+     */
+    private CampaignRun execute(int number, PlannedRun planned, Instant started) {
+        Outcome outcome;
+        try {
+            outcome = process.run(planned.arguments());
+        } catch (EnvironmentException | RunStoreException e) {
+            // A full disk or a lack of memory ends this run, but not the campaign.
+            outcome = new Outcome(
+                    null, String.valueOf(e.getMessage()), "", null, Duration.between(started, Instant.now()));
+        }
+        Path directory = outcome.directory();
+        Map<String, Double> metrics = directory == null
+                ? Map.of()
+                : CampaignRun.metrics(RunStore.open(directory).readVerdict().orElse(null));
+        Optional<Matrix.Limits.Exceeded> exceeded = outcome.verdict() == Verdict.INVALID
+                ? Optional.empty()
+                : matrix.limits().exceeded(metrics);
+        return new CampaignRun(
+                number,
+                planned.target(),
+                planned.workload(),
+                planned.faults(),
+                process.userArguments(planned.arguments()),
+                started,
+                outcome.took().toMillis(),
+                outcome.verdict(),
+                exceeded.map(Matrix.Limits.Exceeded::message).orElse(outcome.reason()),
+                exceeded.map(limit -> "limit: " + limit.id()).orElse(outcome.anomaly()),
+                directory == null
+                        ? ""
+                        : campaignDirectory.path().relativize(directory).toString(),
+                metrics,
+                directory == null ? List.of() : verifiedFaults(planned, directory),
+                directory == null || number == 0 ? Explanation.NONE : Recognition.of(RunStore.open(directory)));
+    }
+
+    /** Returns the planned faults that were verified to have taken effect during the run. */
+    private static List<String> verifiedFaults(PlannedRun planned, Path directory) {
+        Set<String> verified = RunStore.open(directory).readFaults().stream()
+                .filter(FaultWindow::verified)
+                .map(fault -> FaultLabel.of(fault.fault(), fault.variant()))
+                .collect(Collectors.toSet());
+        return planned.faults().stream().filter(verified::contains).toList();
+    }
+
+    boolean isBackingOff(String target) {
+        List<CampaignRun> targetRuns = campaignDirectory.runs().stream()
+                .filter(run -> run.target().equals(target))
+                .toList();
+        List<CampaignRun> last =
+                targetRuns.subList(Math.max(0, targetRuns.size() - MAX_CONSECUTIVE_ERRORS), targetRuns.size());
+        return last.size() == MAX_CONSECUTIVE_ERRORS
+                && last.stream().allMatch(run -> run.verdict() == null)
+                && last.get(MAX_CONSECUTIVE_ERRORS - 1)
+                        .started()
+                        .plus(TARGET_BACKOFF)
+                        .isAfter(Instant.now());
+    }
+
+    /** Removes the containers of runs that lost contact with their engine, if the engine is reachable again. */
+    void removeLeakedContainers() {
+        for (EnvironmentProvider environment : matrix.plugins().environments()) {
+            if (environment.placement() == Placement.CONTAINERS) {
+                removeLeakedContainers(environment);
+            }
+        }
+    }
+
+    private void removeLeakedContainers(EnvironmentProvider environment) {
+        try {
+            for (CampaignRun run : campaignDirectory.runs()) {
+                String name = String.valueOf(Path.of(run.directory()).getFileName());
+                if (run.verdict() == Verdict.UNKNOWN
+                        && run.arguments().contains(environment.name())
+                        && environment
+                                .clean(
+                                        Optional.of(name),
+                                        List.of(),
+                                        line -> progress.accept(line + ", leaked by " + name))
+                                .isPresent()) {
+                    return;
+                }
+            }
+        } catch (EnvironmentException e) {
+            progress.accept(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.schism.harness.campaign;
+
+import io.schism.checkers.Formats;
+import io.schism.harness.environment.EnvironmentException;
+import io.schism.nemesis.Polling;
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignRun;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** The time limit of a campaign, which includes the time spent before an interruption. Thread-safe. */
+final class TimeBudget {
+    /** The estimated duration of a run, used until the campaign has a completed run to measure. */
+    private static final Duration DEFAULT_RUN_DURATION = Duration.ofSeconds(45);
+
+    private final CampaignDirectory campaignDirectory;
+    private final Duration budget;
+    private final LongSupplier clock;
+    private final long startNanos;
+    private final Duration spentBefore;
+    private volatile boolean stopped;
+
+    /**
+     * Creates the budget of the campaign in a directory.
+     *
+     * @param startNanos the reading of {@code clock} when this process began to work on the campaign
+     */
+    TimeBudget(CampaignDirectory campaignDirectory, Duration budget, LongSupplier clock, long startNanos) {
+        this.campaignDirectory = campaignDirectory;
+        this.budget = budget;
+        this.clock = clock;
+        this.startNanos = startNanos;
+        Duration recorded =
+                campaignDirectory.runs().stream().map(CampaignRun::duration).reduce(Duration.ZERO, Duration::plus);
+        // The stored elapsed time may be out of date if the campaign was killed, so use at least the total duration of
+        // its runs.
+        this.spentBefore = CampaignShard.read(campaignDirectory.path())
+                .map(CampaignShard::spent)
+                .filter(spent -> spent.compareTo(recorded) > 0)
+                .orElse(recorded);
+    }
+
+    /** Ends the budget early. */
+    void stop() {
+        stopped = true;
+    }
+
+    boolean stopped() {
+        return stopped;
+    }
+
+    Duration total() {
+        return budget;
+    }
+
+    String describeElapsed() {
+        return Formats.duration(spent().toNanos()) + " of " + Formats.duration(budget.toNanos());
+    }
+
+    Duration spent() {
+        return spentBefore.plusNanos(clock.getAsLong() - startNanos);
+    }
+
+    Duration left() {
+        Duration spent = spent();
+        return spent.compareTo(budget) > 0 ? Duration.ZERO : budget.minus(spent);
+    }
+
+    /**
+     * Returns whether the remaining budget covers a run of average duration and still leaves the time {@code after}.
+     */
+    boolean hasTimeForRun(Duration after) {
+        return !stopped && left().compareTo(averageRunDuration().plus(after)) >= 0;
+    }
+
+    Duration averageRunDuration() {
+        List<CampaignRun> runs = campaignDirectory.runs();
+        return runs.isEmpty()
+                ? DEFAULT_RUN_DURATION
+                : runs.stream()
+                        .map(CampaignRun::duration)
+                        .reduce(Duration.ZERO, Duration::plus)
+                        .dividedBy(runs.size());
+    }
+
+    static void pause(Duration time) {
+        if (!Polling.sleep(time)) {
+            throw new EnvironmentException("interrupted");
+        }
+    }
+}
