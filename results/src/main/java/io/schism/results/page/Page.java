@@ -55,6 +55,26 @@ public final class Page {
         return withData(title, template, model, data, "tune.js");
     }
 
+    /**
+     * Renders a page that fetches its data from the server that serves it. Its scripts can use D3, the helpers of
+     * {@code page.js} and the cluster timeline.
+     *
+     * @param body trusted HTML
+     * @param style rules in addition to those of all pages
+     * @param ownScripts the source code of the page's scripts
+     * @param data the data for the scripts, as JSON values
+     */
+    public static String live(
+            String title,
+            String body,
+            String style,
+            List<String> ownScripts,
+            Map<String, ? extends @Nullable Object> data) {
+        List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js"), readResource("cluster.js")));
+        scripts.addAll(ownScripts);
+        return assemble(title, body + dataElement(data), scripts, STYLE + style, "; connect-src 'self'");
+    }
+
     /** Renders a page without scripts. */
     public static String plain(String title, String template, Object model) {
         return assemble(title, fill(template, model), List.of());
@@ -75,8 +95,11 @@ public final class Page {
         for (String script : scriptNames) {
             scripts.add(readResource(script));
         }
-        String json = "<script type=\"application/json\" id=\"data\">" + embeddableJson(data) + "</script>";
-        return assemble(title, fill(template, model) + json, scripts);
+        return assemble(title, fill(template, model) + dataElement(data), scripts);
+    }
+
+    private static String dataElement(Map<String, ? extends @Nullable Object> data) {
+        return "<script type=\"application/json\" id=\"data\">" + embeddableJson(data) + "</script>";
     }
 
     /**
@@ -91,6 +114,10 @@ public final class Page {
     }
 
     private static String assemble(String title, String body, List<String> scripts) {
+        return assemble(title, body, scripts, STYLE, "");
+    }
+
+    private static String assemble(String title, String body, List<String> scripts, String style, String directives) {
         List<String> hashes = new ArrayList<>();
         StringBuilder elements = new StringBuilder();
         for (String script : scripts) {
@@ -98,13 +125,13 @@ public final class Page {
             elements.append("<script>").append(script).append("</script>\n");
         }
         String allowed = scripts.isEmpty() ? "'none'" : String.join(" ", hashes);
-        String policy = "default-src 'none'; script-src " + allowed + "; style-src " + hash(STYLE)
-                + "; img-src data:; base-uri 'none'; form-action 'self'";
+        String policy = "default-src 'none'; script-src " + allowed + "; style-src " + hash(style)
+                + "; img-src data:; base-uri 'none'; form-action 'self'" + directives;
         return "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
                 + "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n"
                 + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
                 + "<meta name=\"color-scheme\" content=\"light dark\">\n"
-                + "<title>" + escape(title) + "</title>\n<style>" + STYLE + "</style>\n</head>\n<body>\n"
+                + "<title>" + escape(title) + "</title>\n<style>" + style + "</style>\n</head>\n<body>\n"
                 + body + "\n" + elements + "</body>\n</html>\n";
     }
 

@@ -1,8 +1,11 @@
-// Draws the cluster timeline into each data-cluster element: one row per node, with its roles, faults and client calls.
-// See io.schism.results.cluster.Diagram for the data format.
-(() => {
+// The cluster timeline of the report and of the live page: one row per node, with its roles, faults and client calls.
+
+/**
+ * Returns a function (element, x, width) that draws the timeline into an empty element, with the time scale x.
+ * See io.schism.results.cluster.Diagram for the format of the data.
+ */
+function clusterTimeline(data) {
   "use strict";
-  const data = page.data.cluster;
   const STRIP = 14, MARKED = 18, CALLS = 26, MIN_CALL_HEIGHT = 3, SLICE = 4, MAX_LABEL_CHARS = 48, ROLE = 10, TERM = 14, GAP = 16, CHAR_WIDTH = 6.4, MESSAGE_SPACING = 6;
   const [NONE, EVIDENCE, OFFENDING] = [0, 1, 2];
 
@@ -239,12 +242,15 @@
     return { svg, top: 0, bottom: height };
   }
 
-  if (data) {
-    const cluster = decode();
-    document.querySelectorAll("[data-cluster]").forEach(element =>
-      page.axis.chart(element, (x, width) => draw(element, cluster, x, width)));
-    if (data.view) {
-      page.axis.set(data.view);
-    }
+  const cluster = decode();
+  return (element, x, width) => draw(element, cluster, x, width);
+}
+
+// A page that embeds a diagram shows it in each data-cluster element, on the time axis that all its charts share.
+if (page.data.cluster) {
+  const draw = clusterTimeline(page.data.cluster);
+  document.querySelectorAll("[data-cluster]").forEach(element => page.axis.chart(element, (x, width) => draw(element, x, width)));
+  if (page.data.cluster.view) {
+    page.axis.set(page.data.cluster.view);
   }
-})();
+}
