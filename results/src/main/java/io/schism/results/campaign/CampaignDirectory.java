@@ -19,6 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +43,9 @@ public final class CampaignDirectory {
     /** A campaign that starts before this hour is filed under the previous day. */
     private static final int NOON = 12;
 
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final Pattern DATE_NAME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(-\\d+)?");
+
     private final Path path;
 
     private CampaignDirectory(Path path) {
@@ -48,10 +54,21 @@ public final class CampaignDirectory {
 
     /** Returns the directory of the campaign that began on this day. The directory is created on the first write. */
     public static CampaignDirectory of(Path runs, LocalDate day) {
-        return new CampaignDirectory(runs.toAbsolutePath()
-                .normalize()
-                .resolve(CAMPAIGNS_DIRECTORY)
-                .resolve(Objects.requireNonNull(day, "day").toString()));
+        return named(runs, day.toString());
+    }
+
+    /**
+     * Returns the directory of the campaign with this name. The directory is created on the first write.
+     *
+     * @throws IllegalArgumentException if the name is not suitable as a file name
+     */
+    public static CampaignDirectory named(Path runs, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("--name (" + name + ") must be up to 100 letters, digits, dots, dashes"
+                    + " and underscores, starting with a letter or digit, such as release-1.4");
+        }
+        return new CampaignDirectory(
+                runs.toAbsolutePath().normalize().resolve(CAMPAIGNS_DIRECTORY).resolve(name));
     }
 
     /** Returns the directory of a further campaign on the same day: {@code 2026-12-17-2}. */
@@ -101,9 +118,10 @@ public final class CampaignDirectory {
     /** Returns all campaigns before this one, newest first. */
     public List<CampaignDirectory> earlier() {
         Path parent = Objects.requireNonNull(path.getParent());
+        Position own = position();
         return (parent.endsWith(CAMPAIGNS_DIRECTORY) ? all(Objects.requireNonNull(parent.getParent())) : in(parent))
                 .stream()
-                        .filter(campaign -> campaign.day().compareTo(day()) < 0)
+                        .filter(campaign -> Position.ORDER.compare(campaign.position(), own) < 0)
                         .toList();
     }
 
@@ -111,8 +129,30 @@ public final class CampaignDirectory {
     public static List<CampaignDirectory> all(Path runs) {
         return Stream.of(CAMPAIGNS_DIRECTORY, LEGACY_DIRECTORY)
                 .flatMap(name -> in(runs.resolve(name)).stream())
-                .sorted(Comparator.comparing(CampaignDirectory::day).reversed())
+                .map(CampaignDirectory::position)
+                .sorted(Position.ORDER.reversed())
+                .map(Position::campaign)
                 .toList();
+    }
+
+    /** The place of a campaign in time. A campaign without runs follows all others of its day. */
+    private record Position(String day, Instant began, CampaignDirectory campaign) {
+        static final Comparator<Position> ORDER = Comparator.comparing(Position::day)
+                .thenComparing(Position::began)
+                .thenComparing(position -> position.campaign().day());
+    }
+
+    /** Takes the day from the name if that is a date, and otherwise from the first run. */
+    private Position position() {
+        Optional<Instant> began =
+                JsonLines.readFirst(runsFile(), CampaignRun.class).map(CampaignRun::started);
+        Matcher date = DATE_NAME.matcher(day());
+        return new Position(
+                date.matches()
+                        ? date.group(1)
+                        : began.map(moment -> dayOf(moment).toString()).orElse("9999"),
+                began.orElse(Instant.MAX),
+                this);
     }
 
     private static List<CampaignDirectory> in(Path campaigns) {
@@ -151,7 +191,7 @@ public final class CampaignDirectory {
                 !Files.exists(path.resolve(name)) && Files.exists(path.resolve(legacyName)) ? legacyName : name);
     }
 
-    /** Returns the day on which the campaign began. */
+    /** Returns the campaign's name, which by default is the day on which it began. */
     public String day() {
         return String.valueOf(path.getFileName());
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A JSON Lines file. Each line is flushed to the operating system before {@link #append} or {@link #add} returns.
@@ -35,6 +36,23 @@ public final class JsonLines implements Closeable {
     /** Reads all records, skipping lines truncated by a crash. Returns an empty list if the file is missing. */
     public static <T> List<T> read(Path file, Class<T> type) {
         return readTail(file, type, Long.MAX_VALUE);
+    }
+
+    /** Reads the first record that {@link #read} would return, without reading the rest of the file. */
+    public static <T> Optional<T> readFirst(Path file, Class<T> type) {
+        if (!Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        try (BufferedReader reader =
+                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+            return reader.lines()
+                    .flatMap(line -> Json.read(line, type).stream())
+                    .findFirst();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot read", file, e);
+        } catch (UncheckedIOException e) {
+            throw new RunStoreException("cannot read", file, Objects.requireNonNull(e.getCause()));
+        }
     }
 
     /** Reads the records in the last {@code bytes} bytes of a file, like {@link #read}. */

@@ -1,6 +1,7 @@
 package io.schism.results.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.store.Json;
@@ -52,6 +53,25 @@ class CampaignDirectoryTest {
             assertThat(campaign.runs()).hasSize(1);
             assertThat(campaign.page()).isEqualTo(old.resolve("night.html"));
         });
+    }
+
+    @Test
+    void ordersNamedCampaignsByTheirFirstRun() {
+        Map.of("zebra", "2026-12-10", "2026-12-15", "2026-12-15", "apple", "2026-12-20")
+                .forEach((name, day) -> CampaignDirectory.named(directory, name)
+                        .write("campaign.jsonl", FAILED_NOW.replace("2026-12-20", day)));
+
+        assertThat(CampaignDirectory.named(directory, "0-new").earlier())
+                .extracting(CampaignDirectory::day)
+                .containsExactly("apple", "2026-12-15", "zebra");
+        assertThat(CampaignDirectory.named(directory, "2026-12-15").earlier())
+                .extracting(CampaignDirectory::day)
+                .containsExactly("zebra");
+    }
+
+    @Test
+    void rejectsNameThatLeavesTheRunsDirectory() {
+        assertThatThrownBy(() -> CampaignDirectory.named(directory, "../other")).hasMessageStartingWith("--name");
     }
 
     @Test

@@ -58,6 +58,7 @@ class CampaignIT {
     Path runs;
 
     private Path matrix;
+    private PlanOptions planOptions = PlanOptions.shard(1, 1);
     private final List<String> lines = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong();
 
@@ -129,6 +130,33 @@ class CampaignIT {
     }
 
     @Test
+    void isValidWhenResumedAfterItsLastRun() throws IOException {
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 2, 1, 1);
+
+        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void followsGivenPlanAndRejectsAnotherOnResume() throws IOException {
+        CampaignTarget target = new CampaignTarget("elsewhere", List.of(), List.of("register"), List.of("kill@one"), 1);
+        StoredPlan plan = StoredPlan.of(Plugins.installed(), directory(), List.of(target), Optional.of(7L));
+        Path file = Files.writeString(runs.resolve("plan.json"), plan.json());
+        planOptions = new PlanOptions(Optional.empty(), Optional.of(file), 3, 1, 2);
+
+        fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(9));
+
+        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 3);
+        assertThat(directory().runs().get(1).target()).isEqualTo("elsewhere");
+        assertThat(CampaignShard.read(directory().path()).orElseThrow().plan()).isEqualTo(plan.digest());
+        planOptions = new PlanOptions(Optional.of(8L), Optional.empty(), 9, 1, 2);
+        assertThatThrownBy(() -> fullCampaign("", BUDGET)).hasMessageContaining("another --seed or --plan");
+    }
+
+    @Test
     void startsNewCampaignWhenMatrixChanges() throws IOException {
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
         List<CampaignRun> before = directory().runs();
@@ -157,7 +185,13 @@ class CampaignIT {
 
     @Test
     void previewShowsPlanWithoutRunning() throws IOException {
-        assertThat(Campaign.preview(Plugins.installed(), directory(), BUDGET, Optional.of(matrix), lines::add))
+        assertThat(Campaign.preview(
+                        Plugins.installed(),
+                        directory(),
+                        BUDGET,
+                        Optional.of(matrix),
+                        PlanOptions.shard(1, 1),
+                        lines::add))
                 .contains("ratis 3.3.0, local: --system ratis --env local")
                 .anyMatch(line -> line.startsWith("  faults     kill (all"));
         assertThat(directory().path()).doesNotExist();
@@ -177,7 +211,13 @@ class CampaignIT {
                 faults: [kill]
                 """.formatted(program, program));
 
-        assertThat(Campaign.preview(Plugins.installed(), directory(), BUDGET, Optional.of(matrix), lines::add))
+        assertThat(Campaign.preview(
+                        Plugins.installed(),
+                        directory(),
+                        BUDGET,
+                        Optional.of(matrix),
+                        PlanOptions.shard(1, 1),
+                        lines::add))
                 .anyMatch(line -> line.startsWith("etcd " + program + ", local: "))
                 .anyMatch(line -> line.startsWith("ratis, ssh: "));
         assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
@@ -396,8 +436,7 @@ class CampaignIT {
                         directory(),
                         budget,
                         Optional.of(matrix),
-                        1,
-                        1,
+                        planOptions,
                         Long.MAX_VALUE,
                         line -> {
                             lines.add(line);
@@ -425,8 +464,7 @@ class CampaignIT {
                 directory(),
                 Duration.ofHours(1),
                 Optional.of(matrix),
-                shard,
-                shards,
+                PlanOptions.shard(shard, shards),
                 Long.MAX_VALUE,
                 line -> {
                     lines.add(line);

@@ -7,6 +7,7 @@ import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import io.schism.results.campaign.CampaignRun;
 import io.schism.results.campaign.EarlierCampaigns;
+import io.schism.results.store.AtomicFile;
 import io.schism.results.store.RunStoreException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -31,8 +33,8 @@ public final class Campaign {
 
     private final CampaignDirectory campaignDirectory;
     private final Matrix matrix;
-    private final int shard;
-    private final int shards;
+    private final PlanOptions planOptions;
+    private final StoredPlan storedPlan;
     private final TimeBudget time;
     private final DiskBudget disk;
     private final Consumer<String> progress;
@@ -40,6 +42,9 @@ public final class Campaign {
     private final RunExecutor executor;
     private final FailureShrinker shrinker;
     private final List<CampaignTarget> targets;
+
+    /** Whether this process continues a campaign that was interrupted. */
+    private final boolean resumed;
 
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
@@ -49,14 +54,14 @@ public final class Campaign {
      * the new one gets a sibling directory.
      *
      * @param schism the command that starts Schism, without a subcommand
-     * @param campaignDirectory the directory of the day's first campaign
+     * @param campaignDirectory the directory of the first campaign with this name
      * @param budget the time limit, including time spent before an interruption
      * @param matrix the {@code nightly.yaml}, or empty to test everything
-     * @param shard the shard of the plan to run, starting at 1
-     * @param shards the number of shards
+     * @param planOptions the source of the plan, and the runs of it to execute
      * @param keep the directory size in bytes above which valid runs are reduced to their summaries
      * @param progress receives a progress line for each run
-     * @throws IllegalArgumentException if the matrix is invalid; the message names the line
+     * @throws IllegalArgumentException if the matrix or the plan is invalid, or the campaign was started with another
+     *     plan
      * @throws EnvironmentException if nothing can be tested on this machine
      */
     public Campaign(
@@ -65,11 +70,10 @@ public final class Campaign {
             CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
-            int shard,
-            int shards,
+            PlanOptions planOptions,
             long keep,
             Consumer<String> progress) {
-        this(plugins, schism, campaignDirectory, budget, matrix, shard, shards, keep, progress, System::nanoTime);
+        this(plugins, schism, campaignDirectory, budget, matrix, planOptions, keep, progress, System::nanoTime);
     }
 
     /** Creates a campaign with an injected nanosecond clock. */
@@ -79,8 +83,7 @@ public final class Campaign {
             CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
-            int shard,
-            int shards,
+            PlanOptions planOptions,
             long keep,
             Consumer<String> progress,
             LongSupplier clock) {
@@ -90,8 +93,7 @@ public final class Campaign {
                 campaignDirectory,
                 budget,
                 matrix,
-                shard,
-                shards,
+                planOptions,
                 keep,
                 progress,
                 clock,
@@ -104,27 +106,53 @@ public final class Campaign {
             CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
-            int shard,
-            int shards,
+            PlanOptions planOptions,
             long keep,
             Consumer<String> progress,
             LongSupplier clock,
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets) {
         long startNanos = clock.getAsLong();
         this.matrix = matrix.map(file -> MatrixFile.read(plugins, file)).orElseGet(() -> Matrix.all(plugins));
-        this.targets = findTargets.apply(this.matrix, progress);
-        if (targets.stream().noneMatch(CampaignTarget::usable)) {
-            throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
-        }
-        this.shard = shard;
-        this.shards = shards;
+        this.planOptions = planOptions;
         this.campaignDirectory = MatrixFile.directory(campaignDirectory, this.matrix);
+        this.storedPlan = loadOrMakePlan(() -> findTargets.apply(this.matrix, progress));
+        this.targets = storedPlan.targets();
+        this.resumed = CampaignShard.read(this.campaignDirectory.path())
+                .filter(CampaignShard::resumable)
+                .isPresent();
         this.time = new TimeBudget(this.campaignDirectory, budget, clock, startNanos);
         this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
         this.process = new RunProcess(schism, this.campaignDirectory.path());
         this.executor = new RunExecutor(this.matrix, this.campaignDirectory, process, time, disk, progress);
         this.shrinker = new FailureShrinker(plugins, schism, this.campaignDirectory, time, progress);
+    }
+
+    /** Returns the plan that the campaign has followed so far, or else the given one, or else a new one. */
+    private StoredPlan loadOrMakePlan(Supplier<List<CampaignTarget>> findTargets) {
+        Optional<StoredPlan> given = planOptions.file().map(StoredPlan::read);
+        Optional<StoredPlan> followed =
+                campaignDirectory.runs().isEmpty() ? Optional.empty() : StoredPlan.in(campaignDirectory.path());
+        followed.ifPresent(plan -> {
+            if (given.filter(other -> !other.digest().equals(plan.digest())).isPresent()
+                    || planOptions.seed().filter(seed -> seed != plan.seed()).isPresent()) {
+                throw new IllegalArgumentException("campaign " + campaignDirectory.day()
+                        + " was started with another --seed or --plan; choose a new --name");
+            }
+        });
+        return followed.or(() -> given).orElseGet(() -> {
+            List<CampaignTarget> found = findTargets.get();
+            if (found.stream().noneMatch(CampaignTarget::usable)) {
+                throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
+            }
+            return StoredPlan.of(matrix.plugins(), campaignDirectory, found, planOptions.seed());
+        });
+    }
+
+    /** Writes the plan to a file, for shards on other machines, and returns its description. */
+    public String writePlan(Path file) {
+        AtomicFile.write(file, storedPlan.json());
+        return storedPlan.describe();
     }
 
     /**
@@ -154,6 +182,7 @@ public final class Campaign {
             CampaignDirectory campaignDirectory,
             Duration budget,
             Optional<Path> matrix,
+            PlanOptions planOptions,
             Consumer<String> progress) {
         return new Campaign(
                         plugins,
@@ -161,8 +190,7 @@ public final class Campaign {
                         campaignDirectory,
                         budget,
                         matrix,
-                        1,
-                        1,
+                        planOptions,
                         Long.MAX_VALUE,
                         progress,
                         System::nanoTime,
@@ -173,25 +201,19 @@ public final class Campaign {
     private List<String> plan() {
         long runs =
                 time.hasTimeForRun(Duration.ZERO) ? Math.max(1, time.left().dividedBy(time.averageRunDuration())) : 0;
-        return plan(EarlierCampaigns.before(campaignDirectory)).lines(runs);
-    }
-
-    private CampaignPlan plan(EarlierCampaigns earlier) {
-        return new CampaignPlan(
-                matrix.plugins(),
-                targets.stream().filter(CampaignTarget::usable).toList(),
-                earlier,
-                campaignDirectory.day());
+        return new CampaignPlan(matrix.plugins(), storedPlan).lines(Math.min(runs, planOptions.maxRuns()));
     }
 
     private CampaignReport runLocked() {
         disk.retryIfFull(time, () -> {
             matrix.file().write(campaignDirectory);
             CampaignTarget.write(targets, campaignDirectory);
-            share(inProgressStatus()).write(campaignDirectory);
+            campaignDirectory.write(StoredPlan.FILE, storedPlan.json());
+            share(inProgressStatus(), true).write(campaignDirectory);
         });
+        progress.accept(storedPlan.describe());
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
-        CampaignPlan plan = plan(earlier);
+        CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
         Set<Integer> completedNumbers =
                 campaignDirectory.runs().stream().map(CampaignRun::number).collect(Collectors.toSet());
         if (!completedNumbers.isEmpty()) {
@@ -199,13 +221,13 @@ public final class Campaign {
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
         executor.canary();
-        CampaignReport report = report(plan, earlier, inProgressStatus());
+        CampaignReport report = report(plan, earlier, inProgressStatus(), true);
         shrinker.shrinkNewFailures(report);
-        // The plan is deterministic, so every shard and every resumed campaign recomputes it, and skips the runs that
-        // belong to another shard or are already complete.
-        while (time.hasTimeForRun(Duration.ZERO)) {
+        // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
+        // another shard or are already complete.
+        while (plan.number() < planOptions.maxRuns() && time.hasTimeForRun(Duration.ZERO)) {
             PlannedRun planned = plan.next();
-            if (plan.number() % shards != shard % shards || completedNumbers.contains(plan.number())) {
+            if (!planOptions.includes(plan.number()) || completedNumbers.contains(plan.number())) {
                 continue;
             }
             if (executor.isBackingOff(planned.target())) {
@@ -213,13 +235,14 @@ public final class Campaign {
             } else {
                 executor.executeAndRecord(plan.number(), planned);
                 completedRuns++;
-                report = report(plan, earlier, inProgressStatus());
+                report = report(plan, earlier, inProgressStatus(), true);
                 disk.enforce();
             }
             shrinker.shrinkNewFailures(report);
         }
+        shrinker.shrinkRemainingFailures(report);
         executor.removeLeakedContainers();
-        return report(plan, earlier, missing());
+        return report(plan, earlier, missing(), time.stopped());
     }
 
     /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
@@ -232,15 +255,19 @@ public final class Campaign {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
-        if (completedRuns == 0) {
+        // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
+        if (completedRuns == 0 && (!resumed || campaignDirectory.runs().stream().allMatch(CampaignRun::canary))) {
+            if (time.hasTimeForRun(Duration.ZERO)) {
+                return "no run was executed: no planned run is left; increase --max-runs or choose a new --name";
+            }
             return "no run was executed: " + time.describeElapsed() + " elapsed, and a run takes about "
                     + Formats.duration(time.averageRunDuration().toNanos()) + "; increase --budget";
         }
-        return shards > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
+        return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
     }
 
     /** Writes the report and the shard's progress. */
-    private CampaignReport report(CampaignPlan plan, EarlierCampaigns earlier, String missing) {
+    private CampaignReport report(CampaignPlan plan, EarlierCampaigns earlier, String missing, boolean resumable) {
         CampaignReport report = new CampaignReport(
                 campaignDirectory,
                 earlier,
@@ -249,13 +276,19 @@ public final class Campaign {
                 matrix.accept());
         disk.retryIfFull(time, () -> {
             campaignDirectory.write(report);
-            share(missing).write(campaignDirectory);
+            share(missing, resumable).write(campaignDirectory);
         });
         return report;
     }
 
-    private CampaignShard share(String missing) {
-        return new CampaignShard(shard, shards, time.spent().toMillis(), missing);
+    private CampaignShard share(String missing, boolean resumable) {
+        return new CampaignShard(
+                planOptions.shard(),
+                planOptions.shards(),
+                time.spent().toMillis(),
+                missing,
+                resumable,
+                storedPlan.digest());
     }
 
     /** Stops the current run early and starts no further runs. */

@@ -4,7 +4,6 @@ import io.schism.checkers.Formats;
 import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.campaign.CampaignRun;
-import io.schism.results.campaign.EarlierCampaigns;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * The sequence of runs in a campaign: unresolved failures of earlier campaigns, then the choices of {@link RunChooser}.
- * Deterministic for the same targets, day and earlier campaigns. Not thread-safe.
+ * Deterministic for the same {@link StoredPlan}. Not thread-safe.
  */
 final class CampaignPlan {
     private static final int MAX_LISTED = 20;
@@ -25,14 +24,10 @@ final class CampaignPlan {
     private final Deque<PlannedRun> reruns = new ArrayDeque<>();
     private int number;
 
-    CampaignPlan(Plugins plugins, List<CampaignTarget> targets, EarlierCampaigns earlier, String day) {
-        this.targets = targets;
-        this.chooser = new RunChooser(plugins, targets, day.hashCode());
-        earlier.runs().forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
-        earlier.unresolvedFailures().stream()
-                .filter(run -> targets.stream().anyMatch(target -> target.name().equals(run.target())))
-                .map(run -> new PlannedRun(run.target(), run.workload(), run.faults(), run.arguments()))
-                .forEach(reruns::add);
+    CampaignPlan(Plugins plugins, StoredPlan stored) {
+        this.targets = stored.targets().stream().filter(CampaignTarget::usable).toList();
+        this.chooser = new RunChooser(plugins, targets, stored.seed(), stored.history());
+        reruns.addAll(stored.reruns());
     }
 
     /** Returns the number of the run that {@link #next} returned last, or 0 before the first call. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Shrinks the new failures of a campaign within a share of its budget. Only {@link #stop} is thread-safe. */
 final class FailureShrinker {
@@ -59,15 +60,28 @@ final class FailureShrinker {
      * does not use goes to more runs.
      */
     void shrinkNewFailures(CampaignReport report) {
-        if (time.hasTimeForRun(time.total().dividedBy(SHRINK_BUDGET_DIVISOR))) {
-            return;
+        if (!time.hasTimeForRun(reserve())) {
+            shrinkWithin(time::left, report);
         }
+    }
+
+    /** Shrinks the new failures of a campaign whose plan has ended before its budget, within the reserved time. */
+    void shrinkRemainingFailures(CampaignReport report) {
+        Duration unused = time.left().compareTo(reserve()) > 0 ? time.left().minus(reserve()) : Duration.ZERO;
+        shrinkWithin(() -> time.left().minus(unused), report);
+    }
+
+    private Duration reserve() {
+        return time.total().dividedBy(SHRINK_BUDGET_DIVISOR);
+    }
+
+    private void shrinkWithin(Supplier<Duration> left, CampaignReport report) {
         List<CampaignRun> kinds = report.toShrink().stream()
                 .filter(run -> !shrunk.contains(run.kind()))
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
             shrunk.add(kinds.get(i).kind());
-            shrink(kinds.get(i), time.left().dividedBy(kinds.size() - i));
+            shrink(kinds.get(i), left.get().dividedBy(kinds.size() - i));
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -55,6 +56,8 @@ public final class MergedCampaign {
             }
         }
         Matrix matrix = matrix(plugins, shardDirectories);
+        requireSamePlan(shardDirectories);
+        Optional<StoredPlan> plan = StoredPlan.in(shardDirectories.get(0));
         Optional<String> missing = missing(shardDirectories);
         clear(campaign, shardDirectories, seen);
         for (int i = 0; i < shardDirectories.size(); i++) {
@@ -66,6 +69,7 @@ public final class MergedCampaign {
         List<CampaignTarget> all = List.copyOf(targets.values());
         CampaignTarget.write(all, campaign);
         matrix.file().write(campaign);
+        plan.ifPresent(stored -> campaign.write(StoredPlan.FILE, stored.json()));
         CampaignReport report = new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
@@ -74,6 +78,38 @@ public final class MergedCampaign {
                 matrix.accept());
         campaign.write(report);
         return report;
+    }
+
+    /**
+     * Returns the name of the campaign to which the shards belong.
+     *
+     * @throws IllegalArgumentException if a directory holds no shard
+     */
+    public static String nameOf(List<Path> shardDirectories) {
+        List<String> names = shardDirectories.stream()
+                .flatMap(part -> StoredPlan.in(part).stream())
+                .map(StoredPlan::name)
+                .toList();
+        return names.size() == shardDirectories.size()
+                ? names.get(0)
+                : CampaignDirectory.dayOf(shardDirectories).toString();
+    }
+
+    /** Rejects shards of different plans, which would repeat some runs and omit others. */
+    private static void requireSamePlan(List<Path> shardDirectories) {
+        Map<String, Path> plans = new LinkedHashMap<>();
+        for (Path part : shardDirectories) {
+            CampaignShard.read(part)
+                    .filter(shard -> !shard.plan().isEmpty())
+                    .ifPresent(shard -> plans.putIfAbsent(shard.plan() + " in " + shard.parts() + " shards", part));
+        }
+        if (plans.size() > 1) {
+            throw new IllegalArgumentException("the shards followed different plans: "
+                    + plans.entrySet().stream()
+                            .map(plan -> plan.getValue() + " has plan " + plan.getKey())
+                            .collect(Collectors.joining(", "))
+                    + "; make one plan with --write-plan, and pass it to every shard with --plan");
+        }
     }
 
     /** Returns the matrix that all shards share. */

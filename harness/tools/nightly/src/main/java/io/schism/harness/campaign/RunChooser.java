@@ -7,6 +7,7 @@ import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.campaign.CampaignRun;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Chooses runs that cover all pairs of a workload and a fault, and all pairs of fault families. Draws random candidates
@@ -62,6 +64,28 @@ final class RunChooser {
     private final Map<String, Long> campaignRuns = new HashMap<>();
     private long totalRuns;
 
+    /**
+     * What earlier campaigns have covered. Its size depends on the targets, and not on the number of campaigns.
+     *
+     * @param runs the number of runs per target
+     * @param covered the number of the last run that covered each pair
+     */
+    record History(Map<String, Long> runs, Map<String, Long> covered) {
+        History {
+            // Sorted, because the plan's digest depends on the order.
+            runs = Collections.unmodifiableMap(new TreeMap<>(runs));
+            covered = Collections.unmodifiableMap(new TreeMap<>(covered));
+        }
+    }
+
+    /** Creates a chooser that continues from a {@link #history}. */
+    RunChooser(Plugins plugins, List<CampaignTarget> targets, long seed, History history) {
+        this(plugins, targets, seed);
+        runs.putAll(history.runs());
+        covered.putAll(history.covered());
+        totalRuns = runs.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     RunChooser(Plugins plugins, List<CampaignTarget> targets, long seed) {
         this.plugins = plugins;
         this.targets = List.copyOf(targets);
@@ -73,6 +97,10 @@ final class RunChooser {
         totalRuns++;
         runs.merge(target, 1L, Long::sum);
         pairs(target, workload, faults).forEach(pair -> covered.put(pair, totalRuns));
+    }
+
+    History history() {
+        return new History(runs, covered);
     }
 
     /**

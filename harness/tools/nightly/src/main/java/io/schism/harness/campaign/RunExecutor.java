@@ -81,6 +81,12 @@ final class RunExecutor {
     CampaignRun executeAndRecord(int number, PlannedRun planned) {
         Instant started = Instant.now();
         CampaignRun run = execute(number, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), started);
+        if (time.stopped() && run.verdict() != Verdict.VALID && run.verdict() != Verdict.INVALID) {
+            // The interruption must not leave an inconclusive run in a campaign that is resumed later.
+            process.recorded();
+            progress.accept("the interrupted run was inconclusive, and is repeated when the campaign resumes");
+            return run;
+        }
         disk.retryIfFull(time, () -> campaignDirectory.add(run));
         process.recorded();
         long left = time.left().toMinutes();

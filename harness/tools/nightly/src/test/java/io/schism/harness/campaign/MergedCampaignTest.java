@@ -59,8 +59,8 @@ class MergedCampaignTest {
     void isUnknownWhenShardIsMissing() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path three = shard("three", Verdict.INVALID, run(3, "", Verdict.VALID));
-        new CampaignShard(1, 3, 0, "").write(CampaignDirectory.at(one));
-        new CampaignShard(3, 3, 0, "").write(CampaignDirectory.at(three));
+        new CampaignShard(1, 3, 0, "", false, "abc").write(CampaignDirectory.at(one));
+        new CampaignShard(3, 3, 0, "", false, "abc").write(CampaignDirectory.at(three));
 
         CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, three), merged());
 
@@ -72,13 +72,25 @@ class MergedCampaignTest {
     void isUnknownWhenShardWasStopped() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
-        new CampaignShard(1, 2, 0, "").write(CampaignDirectory.at(one));
-        new CampaignShard(2, 2, 0, "the campaign was stopped").write(CampaignDirectory.at(two));
+        new CampaignShard(1, 2, 0, "", false, "abc").write(CampaignDirectory.at(one));
+        new CampaignShard(2, 2, 0, "the campaign was stopped", false, "abc").write(CampaignDirectory.at(two));
 
         CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("shard 2: the campaign was stopped");
+    }
+
+    @Test
+    void rejectsShardsOfDifferentPlans() {
+        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
+        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
+        new CampaignShard(1, 2, 0, "", false, "abc").write(CampaignDirectory.at(one));
+        new CampaignShard(2, 2, 0, "", false, "def").write(CampaignDirectory.at(two));
+
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, two), merged()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("different plans", "abc", "def", "--write-plan");
     }
 
     @Test

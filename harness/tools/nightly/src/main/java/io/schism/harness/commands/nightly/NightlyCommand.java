@@ -1,6 +1,7 @@
 package io.schism.harness.commands.nightly;
 
 import io.schism.harness.campaign.Campaign;
+import io.schism.harness.campaign.PlanOptions;
 import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
@@ -64,6 +65,33 @@ public final class NightlyCommand extends Subcommand {
     private boolean list;
 
     @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the campaign. The same name resumes it (default: the date).")
+    private Optional<String> name = Optional.empty();
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Make a repeatable plan, which depends on this number and not on earlier campaigns.")
+    private Optional<Long> seed = Optional.empty();
+
+    @Option(
+            names = "--max-runs",
+            paramLabel = "N",
+            description = "End after the first N runs of the plan, over all shards, even if budget is left.")
+    private int maxRuns = Integer.MAX_VALUE;
+
+    @Option(
+            names = "--write-plan",
+            paramLabel = "FILE",
+            description = "Write the plan to FILE for use with --plan, without running anything.")
+    private Optional<Path> writePlan = Optional.empty();
+
+    @Option(names = "--plan", paramLabel = "FILE", description = "Follow the plan that --write-plan has written.")
+    private Optional<Path> plan = Optional.empty();
+
+    @Option(
             names = "--shard",
             paramLabel = "I/N",
             description = "Run only shard I of N, such as 1/3, to split a campaign across machines that have the same "
@@ -73,7 +101,7 @@ public final class NightlyCommand extends Subcommand {
     @Option(
             names = "--runs",
             paramLabel = "DIR",
-            description = "Write the campaign to DIR/campaigns/DATE (default: ./runs).")
+            description = "Write the campaign to DIR/campaigns/NAME (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Option(names = "--no-fail-fast", description = "Let each run continue after its first violation.")
@@ -86,18 +114,24 @@ public final class NightlyCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        CampaignDirectory directory = CampaignDirectory.of(runs, CampaignDirectory.dayOf(Instant.now()));
-        int part = part(0);
-        int parts = part(1);
+        PlanOptions planOptions = planOptions();
+        CampaignDirectory directory = usage(() -> CampaignDirectory.named(
+                runs,
+                name.or(planOptions::campaignName)
+                        .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString())));
         long limit = bytes(keep);
         if (list) {
-            usage(() -> Campaign.preview(plugins(), directory, budget, matrix, out::println))
+            usage(() -> Campaign.preview(plugins(), directory, budget, matrix, planOptions, out::println))
                     .forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();
         }
         Campaign campaign = usage(() -> new Campaign(
-                plugins(), main.relaunchCommand(), directory, budget, matrix, part, parts, limit, out::println));
+                plugins(), main.relaunchCommand(), directory, budget, matrix, planOptions, limit, out::println));
+        if (writePlan.isPresent()) {
+            out.println(campaign.writePlan(writePlan.get()));
+            return ExitCode.VALID.number();
+        }
         campaign.failFast(!noFailFast);
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
             return printResult(campaign.campaignDirectory(), campaign.run(), out);
@@ -127,22 +161,28 @@ public final class NightlyCommand extends Subcommand {
         return ExitCode.of(report.verdict()).number();
     }
 
-    /** Calls the supplier, and reports an invalid {@code --matrix} file as a usage error. */
-    private static <T> T usage(Supplier<T> readsMatrix) {
+    /** Calls the supplier, and reports an invalid name, matrix or plan as a usage error. */
+    private static <T> T usage(Supplier<T> readsInput) {
         try {
-            return readsMatrix.get();
+            return readsInput.get();
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
-    /** Returns the shard number from {@code --shard} if {@code which} is 0, or the shard count if it is 1. */
-    private int part(int which) {
+    private PlanOptions planOptions() {
         Matcher matcher = SHARD.matcher(shard);
         if (!matcher.matches() || Integer.parseInt(matcher.group(1)) > Integer.parseInt(matcher.group(2))) {
             throw new UsageException("--shard (" + shard + ") must be I/N with I from 1 to N; write it as 1/4");
         }
-        return Integer.parseInt(matcher.group(which + 1));
+        int shards = Integer.parseInt(matcher.group(2));
+        if (maxRuns < shards) {
+            throw new UsageException("--max-runs (" + maxRuns + ") must be at least " + shards + ", one per shard");
+        }
+        if (seed.isPresent() && plan.isPresent()) {
+            throw new UsageException("--seed has no effect on an existing --plan; pass it with --write-plan instead");
+        }
+        return new PlanOptions(seed, plan, maxRuns, Integer.parseInt(matcher.group(1)), shards);
     }
 
     private static long bytes(String size) {

@@ -23,13 +23,13 @@ final class NightlyMergeCommand extends Subcommand {
     @Option(
             names = "--runs",
             paramLabel = "DIR",
-            description = "Write the merged campaign to DIR/campaigns/DATE (default: ./runs).")
+            description = "Write the merged campaign to DIR/campaigns/NAME (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Override
     public Integer call() {
         try {
-            CampaignDirectory campaign = CampaignDirectory.of(runs, CampaignDirectory.dayOf(shards));
+            CampaignDirectory campaign = CampaignDirectory.named(runs, MergedCampaign.nameOf(shards));
             CampaignReport report = MergedCampaign.of(plugins(), shards, campaign);
             return NightlyCommand.printResult(campaign, report, out());
         } catch (IllegalArgumentException e) {
