@@ -86,14 +86,20 @@ public final class ConsoleSummary {
         paragraph("", headline.reason(), BOLD);
         for (CheckResult checker : Headline.checkers(run.result())) {
             String content = checker.checker() + ": " + checker.reason();
-            boolean inHeadline =
-                    headline.reason().equals(content) || headline.reason().equals(checker.reason());
+            boolean inHeadline = headline.reason().equals(content)
+                    || headline.reason().equals(checker.reason())
+                    || headline.results().stream().anyMatch(row -> row.reason().endsWith(checker.reason()));
             if (checker.verdict() != Verdict.VALID && !inHeadline) {
                 paragraph("", "also " + checker.verdict().id() + ", " + content, "");
             }
         }
         if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
             violation(run);
+        }
+        if (!headline.results().isEmpty()) {
+            text.append('\n');
+            headline.results()
+                    .forEach(row -> paragraph("", row.name() + ": " + row.verdict() + " (" + row.reason() + ")", ""));
         }
         text.append('\n');
     }
@@ -158,7 +164,7 @@ public final class ConsoleSummary {
             rows.add(row("writes", metrics.writes(), availability.longestWrite()));
         }
         table(rows);
-        // Also print the unavailability while a majority was up, which a campaign checks against its outage limit.
+        // Also print the unavailability while a majority was up, which --max-outage limits.
         if (gaps.stream().anyMatch(kind -> !kind.longest().equals(kind.withMajority()))) {
             unavailability("max unavailable with a majority up", gaps, Tables.Gaps::withMajority);
         }

@@ -3,6 +3,7 @@ package io.schism.results.report;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.results.Assessment;
 import io.schism.results.metrics.OperationMetrics;
 import io.schism.results.metrics.RunMetrics;
 import java.util.List;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param glyph the verdict as a symbol, so that it does not depend on colour
  * @param meaning an explanation of the verdict, and the extent of any violations
  * @param reason the reason for the verdict
+ * @param results safety, limits and completeness; empty if the run had no limits
  */
-public record Headline(String verdict, String glyph, String meaning, String reason) {
+public record Headline(String verdict, String glyph, String meaning, String reason, List<Assessment.Row> results) {
     /**
      * A valid verdict gets a weak-evidence warning if nodes served less than 1/{@code SERVED_DIVISOR} of the
      * operations.
@@ -31,13 +33,25 @@ public record Headline(String verdict, String glyph, String meaning, String reas
     static Headline of(@Nullable CheckResult result) {
         if (result == null) {
             return new Headline(
-                    "unknown", "?", meaning(Verdict.UNKNOWN), "the run ended before its history was checked");
+                    "unknown",
+                    "?",
+                    meaning(Verdict.UNKNOWN),
+                    "the run ended before its history was checked",
+                    List.of());
+        }
+        Assessment assessment = Assessment.of(result);
+        String meaning = meaning(result.verdict());
+        if (result.verdict() == Verdict.INVALID) {
+            meaning = assessment.safety().verdict() == Verdict.INVALID
+                    ? meaning + extent(checkers(result)) + "."
+                    : "The run exceeded a limit. No checker found a violation.";
         }
         return new Headline(
                 result.verdict().id(),
                 glyph(result.verdict()),
-                meaning(result.verdict()) + (result.verdict() == Verdict.INVALID ? extent(checkers(result)) + "." : ""),
-                result.reason());
+                meaning,
+                result.reason(),
+                Assessment.limits(result).isPresent() ? assessment.rows() : List.of());
     }
 
     /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */
@@ -54,7 +68,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
                 + (gap * OUTAGE_DIVISOR < metrics.span()
                         ? "."
                         : ", and none for " + Formats.duration((long) gap) + ".");
-        return new Headline(verdict, glyph, meaning + warning, reason);
+        return new Headline(verdict, glyph, meaning + warning, reason, results);
     }
 
     /** Returns the results of the individual checkers. */

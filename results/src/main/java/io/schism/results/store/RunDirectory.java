@@ -3,6 +3,7 @@ package io.schism.results.store;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import io.schism.results.FaultWindow;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
@@ -139,17 +140,28 @@ public final class RunDirectory {
      * @param notes remarks that do not affect the verdict, one sentence each
      */
     public void writeVerdict(CheckResult result, List<String> notes) {
-        writeVerdict(result, notes, null);
+        writeVerdict(result, notes, null, List.of());
     }
 
-    /** Writes or replaces {@code verdict.json} with the known bug that the run shows or resembles, if any. */
-    public void writeVerdict(CheckResult result, List<String> notes, @Nullable BugLabel label) {
-        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(result, notes, label)) + "\n");
+    /**
+     * Writes or replaces {@code verdict.json} with the classification of the run's failures.
+     *
+     * @param label the known bug that the run shows or resembles, if any
+     */
+    public void writeVerdict(CheckResult result, List<String> notes, @Nullable BugLabel label, List<Failure> failures) {
+        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(result, notes, label, failures)) + "\n");
     }
 
     /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */
     public Optional<BugLabel> readBugLabel() {
         return read(verdictFile(), VerdictFile.class).map(VerdictFile::knownBug);
+    }
+
+    /** Returns the violations and exceeded limits by kind; at least one if the run is invalid, and otherwise none. */
+    public List<Failure> readFailures() {
+        return read(verdictFile(), VerdictFile.class)
+                .map(VerdictFile::allFailures)
+                .orElse(List.of());
     }
 
     /** Writes or replaces {@code report.html}. */

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param formatVersion {@link RunDirectory#FORMAT_VERSION}; 0 in older files
  * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
+ * @param results safety, limits and completeness; null in older files
+ * @param failures the violations and exceeded limits, by kind
  * @param notes remarks that do not affect the verdict, one sentence each
  * @param checkers one entry per checker
  */
@@ -29,13 +33,15 @@ record VerdictFile(
 
         @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
 
+        @Nullable Assessment results,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure> failures,
         List<String> notes,
         List<CheckResult> checkers) {
     VerdictFile {
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    static VerdictFile of(CheckResult result, List<String> notes, @Nullable BugLabel label) {
+    static VerdictFile of(CheckResult result, List<String> notes, @Nullable BugLabel label, List<Failure> failures) {
         return new VerdictFile(
                 result.verdict(),
                 result.reason(),
@@ -44,8 +50,21 @@ record VerdictFile(
                         ? (Long) result.firstViolationTime().getAsLong()
                         : null,
                 label,
+                Assessment.of(result),
+                failures,
                 notes,
                 result.parts().isEmpty() ? List.of(result) : result.parts());
+    }
+
+    /** Returns the stored failures or, if there are none, those that follow from the checkers and the label. */
+    List<Failure> allFailures() {
+        if (!failures.isEmpty()) {
+            return failures;
+        }
+        String bug = knownBug != null && knownBug.confirmed() ? knownBug.id() : "";
+        return Failure.in(result()).stream()
+                .map(failure -> failure.exceedsLimit() ? failure : failure.causedBy(bug))
+                .toList();
     }
 
     CheckResult result() {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * The conditions that identify a known bug in a failed run. Immutable.
  *
- * @param symptom what every violation of the run must show
+ * @param symptom what a violation must show
  * @param settings the required settings, by their names in {@code run.json}; {@code workload} is one of them
  * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
  * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix

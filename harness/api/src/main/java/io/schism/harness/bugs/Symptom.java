@@ -25,7 +25,7 @@ public interface Symptom {
      * Returns why a violation cannot be attributed to this bug, as a clause; empty if it can. By default, it can if it
      * {@linkplain #resembles resembles} the bug.
      *
-     * @param total how many violations the run has
+     * @param total how many violations with the same anomaly the run has, or more
      */
     default Optional<String> missingEvidence(Violation violation, int total) {
         return resembles(violation) ? Optional.empty() : unexplained(violation);

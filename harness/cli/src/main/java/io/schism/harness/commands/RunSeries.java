@@ -13,6 +13,7 @@ import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
+import io.schism.results.Assessment;
 import io.schism.results.RunInfo;
 import io.schism.results.report.ConsoleSummary;
 import io.schism.results.store.Json;
@@ -176,6 +177,8 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
         RunStore.open(outcome.directory())
                 .readBugLabel()
                 .ifPresent(label -> object.put(label.confirmed() ? "knownBug" : "resembles", label.id()));
+        object.put("results", Assessment.of(outcome.result()));
+        object.put("failures", RunStore.open(outcome.directory()).readFailures());
         object.put("directory", outcome.directory().toString());
         object.put("seed", outcome.record().info().seed());
         object.put("operations", outcome.record().activity().invocations());

@@ -13,10 +13,13 @@ import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.bugs.KnownBugs.Recognizable;
 import io.schism.harness.bugs.Signature;
 import io.schism.harness.bugs.Symptom;
 import io.schism.harness.bugs.Violation;
+import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.campaign.CampaignRun.Explanation;
@@ -28,18 +31,22 @@ import io.schism.results.store.RunDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides whether an invalid run shows a known bug, and labels the run with that bug. A label is confirmed only if the
- * version is affected, the settings match, and every violation of the run has the bug's {@link Symptom}, including the
- * violations that the report counts but does not list. A run that meets some of these conditions only resembles the
- * bug.
+ * Attributes each violation of a run to a known bug, or to none. A violation is attributed only if the version is
+ * affected, the settings match, and it has the bug's {@link Symptom}. This includes the violations that a checker counts
+ * but does not list. The run's label is confirmed only if known bugs explain all of them; otherwise the run at most
+ * resembles a bug.
  */
 public final class Recognition {
     /** A run with more violations of one kind is never confirmed as a known bug. */
@@ -50,6 +57,7 @@ public final class Recognition {
     private final List<Checker> checkers;
     private final Budget budget;
     private final BudgetMeter meter;
+    private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
 
     private Recognition(RunRecord run, HistoryArchive archive, List<Checker> checkers, Budget budget) {
         this.run = run;
@@ -60,38 +68,180 @@ public final class Recognition {
     }
 
     /**
-     * Returns the known bug that a run shows or resembles; empty if there is none or the run is not invalid.
+     * Classifies the violations of a run.
      *
+     * @param run the run, whose history may be an excerpt
+     * @param archive the whole history
      * @param bugs the known bugs of the run's system
      * @param checkers the checkers of the workload, which are run again to get the violations that they did not list
-     * @param budget limits the search; if it runs out, the label is not confirmed
+     * @param budget limits the search; if it runs out, the remaining violations are attributed to no bug
      */
-    public static Optional<BugLabel> label(RunRecord run, KnownBugs bugs, List<Checker> checkers, Budget budget) {
-        return label(run, HistoryArchive.of(run.history()), bugs, checkers, budget);
-    }
-
-    /**
-     * Returns the label like {@link #label(RunRecord, KnownBugs, List, Budget)}, for a run whose record may be an
-     * excerpt.
-     *
-     * @param archive the whole history
-     */
-    public static Optional<BugLabel> label(
+    public static Classification classify(
             RunRecord run, HistoryArchive archive, KnownBugs bugs, List<Checker> checkers, Budget budget) {
         CheckResult result = run.result();
         if (result == null || result.verdict() != Verdict.INVALID) {
-            return Optional.empty();
+            return Classification.NONE;
         }
         Recognition recognition = new Recognition(run, archive, checkers, budget);
-        Optional<BugLabel> resembled = Optional.empty();
-        for (KnownBugs.Recognizable bug : bugs.recognizableBugs()) {
-            Optional<BugLabel> label =
-                    bug.signature().matchesSettings(run.info()) ? recognition.match(bug, result) : Optional.empty();
-            if (label.filter(BugLabel::confirmed).isPresent()) {
-                return label;
+        List<Recognizable> configured = bugs.recognizableBugs().stream()
+                .filter(bug -> bug.signature().matchesSettings(run.info()))
+                .toList();
+        List<Recognizable> candidates = configured.stream()
+                .filter(bug -> bug.signature().affects(run.info()))
+                .toList();
+        List<Failure> failures = Failure.invalidParts(result).stream()
+                .flatMap(part -> recognition.attribute(part, candidates).stream())
+                .toList();
+        List<String> found = failures.stream()
+                .filter(failure -> !failure.exceedsLimit())
+                .map(Failure::bug)
+                .distinct()
+                .toList();
+        return new Classification(
+                failures,
+                found.contains("")
+                        ? recognition.resembled(configured, result)
+                        : candidates.stream()
+                                .filter(bug -> found.indexOf(bug.id()) == 0)
+                                .findFirst()
+                                .map(bug -> confirmed(bug, found.subList(1, found.size()), run.info())));
+    }
+
+    private static BugLabel confirmed(Recognizable bug, List<String> others, RunInfo info) {
+        String reason = bug.signature().describe(info) + " is affected, and the bug explains every violation"
+                + (others.isEmpty() ? "" : " together with " + String.join(" and ", others));
+        return new BugLabel(bug.id(), true, reason, bug.workaround());
+    }
+
+    /** Returns the failures that one checker found, each attributed to the first candidate that explains it. */
+    private List<Failure> attribute(CheckResult part, List<Recognizable> candidates) {
+        List<Failure> unexplained = Failure.of(part);
+        try {
+            if (isLinearizability(part)) {
+                return explained(part, run.history(), candidates).orElseGet(() -> attributeKeys(part, candidates));
             }
-            if (label.isPresent() && (resembled.isEmpty() || bug.signature().affects(run.info()))) {
-                resembled = label;
+            if (!(part.details().get(Failure.COUNTS) instanceof Map)) {
+                return unexplained; // the checker may have found more than it lists
+            }
+            List<Failure> listed = attributeEach(part, unexplained, candidates);
+            if (showsAll(part)
+                    || listed.stream().allMatch(failure -> failure.bug().isEmpty())) {
+                return listed;
+            }
+            return withAllEvidence(part)
+                    .filter(all -> Objects.equals(
+                            all.details().get(Failure.COUNTS), part.details().get(Failure.COUNTS)))
+                    .map(all -> attributeEach(all, unexplained, candidates))
+                    .orElse(listed);
+        } catch (BudgetMeter.BudgetExceededException e) {
+            return unexplained;
+        }
+    }
+
+    /** Attributes the listed violations one by one. Those that are only counted remain unexplained. */
+    private List<Failure> attributeEach(CheckResult part, List<Failure> totals, List<Recognizable> candidates) {
+        List<Failure> failures = new ArrayList<>();
+        for (Failure total : totals) {
+            List<Violation> violations = violations(run, part)
+                    .filter(violation -> violation.evidence().title().equals(total.anomaly()))
+                    .toList();
+            Map<String, Failure> byBug = new LinkedHashMap<>();
+            for (Violation violation : violations) {
+                meter.checkTime();
+                String bug = candidates.stream()
+                        .filter(each -> each.signature()
+                                .symptom()
+                                .missingEvidence(violation, (int) Math.min(total.count(), Integer.MAX_VALUE))
+                                .isEmpty())
+                        .map(Recognizable::id)
+                        .findFirst()
+                        .orElse("");
+                String message = violation.evidence().message();
+                byBug.merge(bug, new Failure(total.checker(), total.anomaly(), bug, 1, message), Failure::plus);
+            }
+            long hidden = total.count() - violations.size();
+            if (hidden > 0) {
+                byBug.merge(
+                        "", new Failure(total.checker(), total.anomaly(), "", hidden, total.message()), Failure::plus);
+            }
+            failures.addAll(byBug.values());
+        }
+        return failures;
+    }
+
+    /** Attributes the linearizability violations of a history to a candidate, if one explains them all. */
+    private Optional<List<Failure>> explained(CheckResult part, History history, List<Recognizable> candidates) {
+        return candidates.stream()
+                .filter(bug -> missingInLinearizability(bug.signature().symptom(), part, history)
+                        .isEmpty())
+                .findFirst()
+                .map(bug -> Failure.of(part).stream()
+                        .map(failure -> failure.causedBy(bug.id()))
+                        .toList());
+    }
+
+    /** Classifies each key that is not linearizable on its own, because the checker shows only one of them. */
+    private List<Failure> attributeKeys(CheckResult part, List<Recognizable> candidates) {
+        long invalid = part.details().get("invalidKeyCount") instanceof Long count ? count : 1;
+        if (invalid == 1 || run.isExcerpt() || !(part.details().get("invalidKeys") instanceof List<?> keys)) {
+            return withUnexamined(byCause(part), part, invalid - 1);
+        }
+        List<Failure> failures = new ArrayList<>();
+        long examined = 0;
+        for (Object key : keys) {
+            meter.checkTime();
+            History history = History.of(run.history().operations().stream()
+                    .filter(operation -> !operation.ofClient() || Objects.equals(operation.key(), key))
+                    .toList());
+            Optional<CheckResult> alone =
+                    recheck(part, history, budget).filter(result -> result.verdict() == Verdict.INVALID);
+            if (alone.isPresent()) {
+                examined++;
+                failures.addAll(explained(alone.get(), history, candidates).orElseGet(() -> byCause(alone.get())));
+            }
+        }
+        return withUnexamined(failures, part, invalid - examined);
+    }
+
+    /** Adds the keys that could not be examined as unexplained, and merges failures of the same kind. */
+    private static List<Failure> withUnexamined(List<Failure> failures, CheckResult part, long keys) {
+        Failure first = Failure.of(part).get(0);
+        Map<List<String>, Failure> merged = new LinkedHashMap<>();
+        Stream.concat(
+                        failures.stream(),
+                        Stream.of(new Failure(first.checker(), first.anomaly(), "", keys, first.message())))
+                .filter(failure -> failure.count() > 0)
+                .forEach(failure -> merged.merge(List.of(failure.anomaly(), failure.bug()), failure, Failure::plus));
+        return List.copyOf(merged.values());
+    }
+
+    /**
+     * Appends the cause to the anomaly of a linearizability violation. They all have the same anomaly, which would make
+     * a stale read and a lost write look alike.
+     */
+    private List<Failure> byCause(CheckResult part) {
+        String cause = violations(run, part)
+                .findFirst()
+                .flatMap(Violation::cause)
+                .map(found -> "/" + found.rule().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .orElse("");
+        return Failure.of(part).stream()
+                .map(each -> new Failure(each.checker(), each.anomaly() + cause, "", each.count(), each.message()))
+                .toList();
+    }
+
+    private static boolean isLinearizability(CheckResult part) {
+        return part.details().containsKey("model");
+    }
+
+    /** Returns the bug that a run with an unexplained violation resembles, preferring one that affects its version. */
+    private Optional<BugLabel> resembled(List<Recognizable> bugs, CheckResult result) {
+        Optional<BugLabel> resembled = Optional.empty();
+        for (Recognizable bug : bugs) {
+            if ((resembled.isEmpty() || bug.signature().affects(run.info()))
+                    && violations(run, result).anyMatch(bug.signature().symptom()::resembles)) {
+                String reason = whyNot(bug.signature(), result);
+                resembled = Optional.of(new BugLabel(bug.id(), false, reason, bug.workaround()));
             }
         }
         return resembled;
@@ -99,8 +249,7 @@ public final class Recognition {
 
     /**
      * Returns the likely cause of a run's failure and its stored known-bug label, for a campaign's report. Only a
-     * confirmed label names a bug, so the {@code accept} list of {@code nightly.yaml} never hides a run that merely
-     * resembles a known bug.
+     * confirmed label names a bug.
      */
     public static Explanation of(RunDirectory run) {
         String cause = cause(run).map(Cause::description).orElse("");
@@ -137,34 +286,24 @@ public final class Recognition {
         }
     }
 
-    private Optional<BugLabel> match(KnownBugs.Recognizable bug, CheckResult result) {
-        Signature signature = bug.signature();
-        if (!signature.symptom().allowsAnyRead() && violations(run, result).noneMatch(signature.symptom()::resembles)) {
-            return Optional.empty();
+    /** Returns why a bug does not explain all violations of the run. */
+    private String whyNot(Signature signature, CheckResult result) {
+        if (!signature.affects(run.info())) {
+            return signature.describe(run.info()) + " is not known to be affected";
         }
-        Optional<String> missing;
+        Symptom symptom = signature.symptom();
         try {
-            missing = signature.affects(run.info())
-                    ? missingEvidence(signature.symptom(), result)
-                    : Optional.of(signature.describe(run.info()) + " is not known to be affected");
+            return Failure.invalidParts(result).stream()
+                    .filter(part -> !part.checker().equals(Assessment.LIMITS))
+                    .map(part -> isLinearizability(part)
+                            ? missingInLinearizability(symptom, part, run.history())
+                            : missingInEach(symptom, part).or(() -> missingInHidden(symptom, part)))
+                    .flatMap(Optional::stream)
+                    .findFirst()
+                    .orElse("not every violation could be examined");
         } catch (BudgetMeter.BudgetExceededException e) {
-            missing = Optional.of("the time budget ran out before every violation was examined");
+            return "the time budget ran out before every violation was examined";
         }
-        if (missing.isPresent() && violations(run, result).noneMatch(signature.symptom()::resembles)) {
-            return Optional.empty();
-        }
-        String confirmation = signature.describe(run.info()) + " is affected, and the bug explains every violation";
-        return Optional.of(new BugLabel(bug.id(), missing.isEmpty(), missing.orElse(confirmation), bug.workaround()));
-    }
-
-    private Optional<String> missingEvidence(Symptom symptom, CheckResult result) {
-        return (result.parts().isEmpty() ? Stream.of(result) : result.parts().stream())
-                .filter(part -> part.verdict() == Verdict.INVALID)
-                .map(part -> part.details().containsKey("model")
-                        ? missingInLinearizability(symptom, part)
-                        : missingInEach(symptom, part).or(() -> missingInHidden(symptom, part)))
-                .flatMap(Optional::stream)
-                .findFirst();
     }
 
     private Optional<String> missingInEach(Symptom symptom, CheckResult part) {
@@ -191,16 +330,23 @@ public final class Recognition {
         if (showsAll(part)) {
             return Optional.empty();
         }
-        Budget limits = budget.withEvidence(MAX_VIOLATIONS);
-        return (run.isExcerpt() ? recheckArchive(part, limits) : recheck(part, run.history(), limits))
+        return withAllEvidence(part)
                 .filter(Recognition::showsAll)
                 .map(all -> missingInEach(symptom, all))
                 .orElse(Optional.of(
                         "not every violation that the " + part.checker() + " checker found could be examined"));
     }
 
+    /** Runs a checker again, once, so that it lists up to {@link #MAX_VIOLATIONS} violations of each anomaly. */
+    private Optional<CheckResult> withAllEvidence(CheckResult part) {
+        Budget limits = budget.withEvidence(MAX_VIOLATIONS);
+        return rechecked.computeIfAbsent(
+                part.checker(),
+                name -> run.isExcerpt() ? recheckArchive(part, limits) : recheck(part, run.history(), limits));
+    }
+
     private static boolean showsAll(CheckResult part) {
-        return part.details().get("anomalies") instanceof Map<?, ?> counts
+        return part.details().get(Failure.COUNTS) instanceof Map<?, ?> counts
                 && counts.values().stream()
                                 .mapToLong(count -> count instanceof Long number ? number : 0)
                                 .sum()
@@ -212,7 +358,7 @@ public final class Recognition {
      * the first violation, and a later one could have another cause, so the history is rechecked without the reads that
      * the bug can make stale.
      */
-    private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part) {
+    private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part, History history) {
         Optional<String> missing = symptom.allowsAnyRead() ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {
             return missing;
@@ -222,7 +368,7 @@ public final class Recognition {
         }
         Predicate<RecordedCall> affected = symptom.affectedReads(run);
         List<Operation> others = new ArrayList<>();
-        for (RecordedCall call : RecordedCall.of(run.history())) {
+        for (RecordedCall call : RecordedCall.of(history)) {
             meter.work(1);
             if (!call.invocation().f().equals("read") || !affected.test(call)) {
                 others.add(call.invocation());
@@ -273,8 +419,6 @@ public final class Recognition {
     }
 
     private static Stream<Violation> violations(RunRecord run, CheckResult result) {
-        return Stream.concat(
-                result.evidence().stream().map(evidence -> new Violation(run, evidence)),
-                result.parts().stream().flatMap(part -> violations(run, part)));
+        return Failure.evidence(result).map(evidence -> new Violation(run, evidence));
     }
 }

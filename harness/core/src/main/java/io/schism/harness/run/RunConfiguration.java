@@ -12,6 +12,7 @@ import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Node;
+import io.schism.results.metrics.Limits;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param program the binary under test; empty uses the system's default
  * @param image the container image of the nodes; empty uses the system's default
  * @param soak the options for long runs
+ * @param limits the limits on latency, outages and errors
  * @param commandLine the command that reproduces the run
  */
 public record RunConfiguration(
@@ -73,6 +75,7 @@ public record RunConfiguration(
         Path runs,
         boolean keepData,
         SoakOptions soak,
+        Limits limits,
         List<String> commandLine) {
     private static final int MAX_NODES = 31;
     /** Matches a host name that ssh cannot mistake for an option. */
@@ -106,6 +109,8 @@ public record RunConfiguration(
         requirePositive("--call-timeout", callTimeout);
         requirePositive("--ready-timeout", readyTimeout);
         requirePositive("--check-budget", checkBudget);
+        limits.p99().ifPresent(limit -> requirePositive("--max-p99", limit));
+        limits.outage().ifPresent(limit -> requirePositive("--max-outage", limit));
         targets = Set.copyOf(targets);
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         commandLine = List.copyOf(commandLine);
@@ -221,6 +226,7 @@ public record RunConfiguration(
         map.put("disk-budget", Sizes.format(soak.diskBudget()));
         map.put("preload", soak.preload() == 0 ? null : Sizes.format(soak.preload()));
         map.put("track-heap", soak.trackHeap());
+        map.putAll(limits.options());
         return map;
     }
 

@@ -13,6 +13,7 @@ import io.schism.checkers.history.Stalls;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
+import io.schism.harness.recognition.Classification;
 import io.schism.harness.run.engine.Clock;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.engine.Segments;
@@ -380,25 +381,26 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
      * Writes the verdict, then labels it with the known bug that the run matches, if any, and writes the report. The
      * verdict remains even if labeling or reporting fails. Call this after {@link #check}.
      */
-    RunOutcome conclude(CheckResult result, Function<RunRecord, Optional<BugLabel>> recognition) {
+    RunOutcome conclude(CheckResult result, Function<RunRecord, Classification> recognition) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
         addFinalNotes();
         directory.writeVerdict(result, List.copyOf(notes));
         int written = notes.size();
         RunRecord record = record(finalInfo, result);
-        BugLabel label = null;
+        Classification classified = Classification.NONE;
         try {
-            label = recognition.apply(record).orElse(null);
+            classified = recognition.apply(record);
         } catch (RuntimeException | OutOfMemoryError e) {
             note("the run could not be compared with the known bugs: "
                     + Heap.exhaustion(e).orElseGet(e::toString));
         }
+        BugLabel label = classified.label().orElse(null);
         if (label != null) {
             note(label.describe());
         }
-        if (notes.size() > written) {
-            directory.writeVerdict(result, List.copyOf(notes), label);
+        if (notes.size() > written || !classified.failures().isEmpty()) {
+            directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
             record = record.with(result, List.copyOf(notes));
         }
         try {
@@ -407,7 +409,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
             note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
-            directory.writeVerdict(result, List.copyOf(notes), label);
+            directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
             record = record.with(result, List.copyOf(notes));
         }
         return new RunOutcome(directory.path(), result, record);

@@ -220,6 +220,9 @@ public final class RunOptions {
     @Mixin
     private SoakOptions.Builder soak = new SoakOptions.Builder();
 
+    @Mixin
+    private LimitOptions limits = new LimitOptions();
+
     private @Nullable Plugins plugins;
     private @Nullable DatabaseProvider customSystem;
     private @Nullable SessionWorkload customWorkload;
@@ -267,6 +270,7 @@ public final class RunOptions {
                 runs,
                 Boolean.TRUE.equals(keepData),
                 soak.build(!Boolean.FALSE.equals(keepData)),
+                limits.build(),
                 commandLine);
     }
 

@@ -365,8 +365,8 @@ public final class TestRun {
                 configuration.timeLimit());
         progress.enter(Phase.REPORTING);
         return log.conclude(
-                result,
-                run -> Recognition.label(
+                configuration.limits().addTo(result),
+                run -> Recognition.classify(
                         run, log.recorder(), KnownBugs.of(configuration.system()), checkers(), budget()));
     }
 }

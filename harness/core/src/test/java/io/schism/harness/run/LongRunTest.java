@@ -9,6 +9,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
+import io.schism.harness.recognition.Classification;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.results.RunInfo;
 import io.schism.results.store.HistoryFiles.Segment;
@@ -87,7 +88,7 @@ class LongRunTest {
                 }
             }
             CheckResult result = log.check(Optional.empty(), List.of(), List.of());
-            return log.conclude(result, run -> Optional.empty());
+            return log.conclude(result, run -> Classification.NONE);
         }
     }
 }

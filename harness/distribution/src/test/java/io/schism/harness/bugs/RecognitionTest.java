@@ -7,6 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.lease.Lease;
@@ -17,6 +18,7 @@ import io.schism.checkers.replay.Replay;
 import io.schism.checkers.set.SetFull;
 import io.schism.harness.campaign.BugCatalog;
 import io.schism.harness.plugin.Plugins;
+import io.schism.harness.recognition.Classification;
 import io.schism.harness.recognition.Recognition;
 import io.schism.nemesis.target.Link;
 import io.schism.results.BugLabel;
@@ -36,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -172,6 +173,74 @@ class RecognitionTest {
     }
 
     @Test
+    void keepsAnUnexplainedViolationApartFromAKnownBugWithTheSameAnomaly() {
+        fault("pause", "");
+        for (int i = 0; i < 12; i++) {
+            expiredLease("k" + i, 10 + i * 0.1, 2, 22.5 + i * 0.1);
+        }
+        assertThat(failures("etcd", ETCD)).containsExactly("12 expired-early etcd-leases-after-pause");
+
+        expiredLease("long after the pause", 12, 2, 50);
+
+        assertThat(failures("etcd", ETCD))
+                .containsExactly("12 expired-early etcd-leases-after-pause", "1 expired-early");
+    }
+
+    @Test
+    void keepsALostWriteApartFromAKnownLeaseBug() {
+        confirmsEarlyExpiryFoundByReplayChecker();
+        call(null, 0, 23, "put", Map.of("key", "b", "value", "y"), Map.of("at", 4L));
+        call(null, 0, 24, "put", Map.of("key", "b", "value", "z"), Map.of("at", 4L));
+        List<Object> events = List.of(List.of("b", 4L, "z", 1L, 4L));
+        call(null, 1, 25, "changes", Map.of("from", 4L), Map.of("at", 4L, "changes", events));
+
+        assertThat(failures("etcd", ETCD)).contains("1 lease-expired-early etcd-leases-after-pause", "1 lost-write");
+    }
+
+    @Test
+    void confirmsARunThatTwoKnownBugsExplainTogether() {
+        fault("pause", "");
+        expiredLease("a", 10, 2, 22.5);
+        renewRevokedLease();
+
+        assertThat(classify("etcd", ETCD).label().orElseThrow().confirmed()).isTrue();
+        assertThat(failures("etcd", ETCD))
+                .containsExactlyInAnyOrder(
+                        "1 expired-early etcd-leases-after-pause",
+                        "1 renewed-after-revocation etcd-renewed-after-revocation");
+    }
+
+    @Test
+    void confirmsRenewalAfterRevocationOnlyWithTheFeatureGate() {
+        String bug = "etcd-renewed-after-revocation";
+        renewRevokedLease();
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(bug);
+        assertThat(outcome("etcd", Map.of("version", "3.6.18"))).isEqualTo("resembles " + bug);
+        assertThat(outcome("etcd", Map.of("version", "3.7.5", "flag", "--feature-gates=FastLeaseKeepAlive=false")))
+                .isEqualTo("resembles " + bug);
+    }
+
+    private void renewRevokedLease() {
+        checker = new Lease(Duration.ofSeconds(10));
+        call("r", 0, 30, "grant", Map.of("ttl", 9_000L), null);
+        call("r", 0, 31, "revoke", null, Map.of("term", 3L));
+        call("r", 0, 32, "keep-alive", null, Map.of("term", 3L));
+    }
+
+    @Test
+    void classifiesEachNonlinearizableKeyOnItsOwn() {
+        fault("partition", "");
+        staleRead("a", 2);
+        staleRead("b", 0);
+
+        assertThat(failures("ratis", RATIS))
+                .containsExactlyInAnyOrder("1 nonlinearizable ratis-linearizable-reads", "1 nonlinearizable");
+        assertThat(failures("ratis", Map.of("version", "3.3.0", "read", "logged")))
+                .containsExactlyInAnyOrder("1 nonlinearizable/stale-leader", "1 nonlinearizable");
+    }
+
+    @Test
     void confirmsEarlyExpiryFoundByReplayChecker() {
         checker = new Replay();
         fault("pause", "");
@@ -257,11 +326,12 @@ class RecognitionTest {
         RunDirectory run = RunStore.open(directory);
         CheckResult invalid = CheckResult.of("replay", Verdict.INVALID, "a violation", Map.of());
 
-        run.writeVerdict(invalid, List.of(), new BugLabel("some-bug", true, "it fits", "upgrade"));
+        run.writeVerdict(invalid, List.of(), new BugLabel("some-bug", true, "it fits", "upgrade"), List.of());
         assertThat(run.verdictFile()).content().contains("knownBug", "some-bug");
         assertThat(Recognition.of(run).bug()).isEqualTo("some-bug");
 
-        run.writeVerdict(invalid, List.of(), new BugLabel("some-bug", false, "the version differs", "upgrade"));
+        run.writeVerdict(
+                invalid, List.of(), new BugLabel("some-bug", false, "the version differs", "upgrade"), List.of());
         assertThat(Recognition.of(run).bug()).isEmpty();
         assertThat(Recognition.of(run).cause()).startsWith("Resembles the known bug some-bug, but the version differs");
     }
@@ -336,6 +406,19 @@ class RecognitionTest {
     }
 
     private String outcome(String system, Map<String, String> settings) {
+        return classify(system, settings)
+                .label()
+                .map(found -> (found.confirmed() ? "" : "resembles ") + found.id())
+                .orElse("none");
+    }
+
+    private List<String> failures(String system, Map<String, String> settings) {
+        return classify(system, settings).failures().stream()
+                .map(failure -> (failure.count() + " " + failure.anomaly() + " " + failure.bug()).strip())
+                .toList();
+    }
+
+    private Classification classify(String system, Map<String, String> settings) {
         List<Operation> ordered = new ArrayList<>();
         operations.stream()
                 .sorted(Comparator.comparingLong(Operation::time))
@@ -353,13 +436,12 @@ class RecognitionTest {
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
         RunInfo info =
                 new RunInfo(workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), settings);
-        Optional<BugLabel> label = Recognition.label(
+        return Recognition.classify(
                 new RunRecord(info, history, faults, result, List.of(), roles),
+                HistoryArchive.of(history),
                 KnownBugs.of(Plugins.installed().system(system)),
                 List.of(checker),
                 Budget.ofDefaults());
-        return label.map(found -> (found.confirmed() ? "" : "resembles ") + found.id())
-                .orElse("none");
     }
 
     private static RoleChange role(String node, double second, Role role, long term) {

@@ -11,7 +11,9 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.Coverage;
+import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
 import java.io.IOException;
@@ -49,7 +51,8 @@ class VerdictSchemaTest {
         CheckResult result = CheckResult.invalid("set", "Lost write.", Map.of(), List.of(evidence));
         RunDirectory run = RunStore.open(directory);
 
-        run.writeVerdict(result, List.of("a note"), new BugLabel("some-bug", true, "it fits", "upgrade"));
+        run.writeVerdict(
+                result, List.of("a note"), new BugLabel("some-bug", true, "it fits", "upgrade"), Failure.in(result));
 
         PublishedSchemas.assertValidVerdict(directory);
         assertThat(new ObjectMapper().readTree(run.verdictFile().toFile()).fieldNames())
@@ -81,6 +84,8 @@ class VerdictSchemaTest {
         assertThat(keys("/$defs/evidence/properties")).hasSameElementsAs(keys(Evidence.class));
         assertThat(keys("/$defs/operation/properties")).hasSameElementsAs(keys(Operation.class));
         assertThat(keys("/$defs/knownBug/properties")).hasSameElementsAs(keys(BugLabel.class));
+        assertThat(keys("/$defs/failure/properties")).hasSameElementsAs(keys(Failure.class));
+        assertThat(keys("/properties/results/properties")).hasSameElementsAs(keys(Assessment.class));
     }
 
     @Test

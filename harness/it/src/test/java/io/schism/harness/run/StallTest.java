@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.harness.plugin.Plugins;
+import io.schism.harness.recognition.Classification;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.store.RunDirectory;
@@ -62,7 +63,7 @@ class StallTest {
             log.recorder().record(0, Type.INVOKE, "read", "k", null, null);
             clock.set(20 * SECOND);
             log.recorder().record(0, Type.OK, "read", "k", null, null);
-            outcome = log.conclude(log.check(Optional.empty(), List.of(), List.of()), run -> Optional.empty());
+            outcome = log.conclude(log.check(Optional.empty(), List.of(), List.of()), run -> Classification.NONE);
         }
 
         assertThat(directory.faultsFile())

@@ -41,7 +41,10 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
             "image",
             "call-timeout",
             "ready-timeout",
-            "preload");
+            "preload",
+            "max-p99",
+            "max-outage",
+            "max-errors");
 
     Setup {
         faults = List.copyOf(faults);

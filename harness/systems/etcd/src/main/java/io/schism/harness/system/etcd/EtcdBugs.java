@@ -198,6 +198,8 @@ final class EtcdBugs {
                             A leader that is slow to apply entries accepts a keep-alive for a lease whose revocation \
                             was already acknowledged, so a lock can have two holders. The control run disables the \
                             feature gate""")
+                    .recognizedBy(Signature.of(EtcdSymptom.RENEWED_AFTER_REVOCATION, Map.of())
+                            .seenIn("3.7"))
                     .reproduction(LATE_STATE)
                     .control(LATE_STATE + WITHOUT_FAST_RENEWAL)
                     .reproduced(6, 10, 42),

@@ -36,6 +36,8 @@ enum EtcdSymptom implements Symptom {
     PAUSED_LEADER_REVOKES(Rule.LEASES_AFTER_PAUSE),
     /** A leader that was partitioned revokes leases that its successor renewed. */
     PARTITIONED_LEADER_REVOKES(Rule.LEASES_AFTER_PARTITION),
+    /** A leader renews a lease whose revocation it has committed but not applied. */
+    RENEWED_AFTER_REVOCATION(null),
     /** The first events of a new watch have no prev_kv. */
     FIRST_EVENTS_LACK_PREV_KV(null);
 
@@ -62,6 +64,9 @@ enum EtcdSymptom implements Symptom {
 
     @Override
     public boolean resembles(Violation violation) {
+        if (this == RENEWED_AFTER_REVOCATION) {
+            return violation.evidence().title().equals("renewed-after-revocation");
+        }
         return rule == null
                 ? violation.evidence().details().containsKey(Replay.LEADING_EVENTS_LACK_PREVIOUS)
                 : violation.cause(rule).isPresent();
@@ -69,6 +74,12 @@ enum EtcdSymptom implements Symptom {
 
     @Override
     public Optional<String> missingEvidence(Violation violation, int total) {
+        if (this == RENEWED_AFTER_REVOCATION && resembles(violation)) {
+            return unless(
+                    violation.run().info().versions().values().stream()
+                            .noneMatch(setting -> setting.contains("FastLeaseKeepAlive=false")),
+                    "FastLeaseKeepAlive is disabled");
+        }
         if (rule == null) {
             return resembles(violation) ? firstEvents(violation, total) : Symptom.unexplained(violation);
         }

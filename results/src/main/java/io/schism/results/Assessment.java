@@ -1,0 +1,71 @@
+package io.schism.results;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The three separate results of a run or a campaign. The overall verdict is the worst of them. Immutable.
+ *
+ * @param safety invalid if a guarantee was violated
+ * @param limits invalid if a limit on latency, outages or errors was exceeded
+ * @param completeness unknown if something was not tested or could not be decided; never invalid
+ */
+public record Assessment(Result safety, Result limits, Result completeness) {
+    /** The name under which the limits of a run appear among its checkers. */
+    public static final String LIMITS = "limits";
+
+    /** One of the three results, with a reason for people to read. */
+    public record Result(Verdict verdict, String reason) {}
+
+    /** A result with its name and the id of its verdict, for display. */
+    public record Row(String name, String verdict, String reason) {}
+
+    /** Splits the combined result of a run. */
+    public static Assessment of(CheckResult run) {
+        List<CheckResult> others = parts(run).stream()
+                .filter(part -> !part.checker().equals(LIMITS))
+                .toList();
+        Optional<Result> violation =
+                first(others, Verdict.INVALID).map(part -> new Result(part.verdict(), part.reason()));
+        Optional<Result> incomplete = first(others, Verdict.UNKNOWN)
+                .map(part -> new Result(part.verdict(), part.checker() + ": " + part.reason()));
+        return new Assessment(
+                violation.orElse(
+                        incomplete.isPresent()
+                                ? new Result(Verdict.UNKNOWN, "no violation in what could be checked")
+                                : new Result(Verdict.VALID, "no violation")),
+                limits(run)
+                        .map(part -> new Result(part.verdict(), part.reason()))
+                        .orElse(new Result(Verdict.VALID, "no limits were set")),
+                incomplete.orElse(new Result(Verdict.VALID, "the run ended as planned, and every checker decided")));
+    }
+
+    /** Returns the result of a run's limits; empty if the run had none. */
+    public static Optional<CheckResult> limits(CheckResult run) {
+        return parts(run).stream().filter(part -> part.checker().equals(LIMITS)).findFirst();
+    }
+
+    static List<CheckResult> parts(CheckResult run) {
+        return run.parts().isEmpty() ? List.of(run) : run.parts();
+    }
+
+    private static Optional<CheckResult> first(List<CheckResult> parts, Verdict verdict) {
+        return parts.stream().filter(part -> part.verdict() == verdict).findFirst();
+    }
+
+    /** Returns the worst of the three verdicts. */
+    public Verdict verdict() {
+        return safety.verdict.and(limits.verdict).and(completeness.verdict);
+    }
+
+    /** Returns the three results in display order. */
+    public List<Row> rows() {
+        return List.of(row("safety", safety), row(LIMITS, limits), row("completeness", completeness));
+    }
+
+    private static Row row(String name, Result result) {
+        return new Row(name, result.verdict.id(), result.reason);
+    }
+}

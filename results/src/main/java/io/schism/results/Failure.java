@@ -1,0 +1,87 @@
+package io.schism.results;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The violations of one kind in a run, or one exceeded limit. Stored under {@code failures} in {@code verdict.json}.
+ * Immutable.
+ *
+ * @param checker the checker that found them, or {@value Assessment#LIMITS}
+ * @param anomaly the id of the anomaly, such as {@code lost-write}, or of the limit, such as {@code p99}; empty if the
+ *     checker gave no evidence
+ * @param bug the known bug that explains each of these violations; empty if none does
+ * @param count the number of violations; a lower bound if the checker does not count them
+ * @param message a description of the first violation
+ */
+public record Failure(String checker, String anomaly, String bug, long count, String message) {
+    /** The key in a checker's details that maps each anomaly to the number of its violations. */
+    public static final String COUNTS = "anomalies";
+
+    /** The key in the details of {@value Assessment#LIMITS} that maps each exceeded limit to a message. */
+    public static final String EXCEEDED = "exceeded";
+
+    /** Returns the failures in the combined result of a run, without attributing any to a known bug. */
+    public static List<Failure> in(CheckResult run) {
+        return invalidParts(run).stream().flatMap(part -> of(part).stream()).toList();
+    }
+
+    /** Returns the results of a run's checkers, and of its limits, that are invalid. */
+    public static List<CheckResult> invalidParts(CheckResult run) {
+        return Assessment.parts(run).stream()
+                .filter(part -> part.verdict() == Verdict.INVALID)
+                .toList();
+    }
+
+    /** Returns the failures of one invalid checker: at least one, and one for each anomaly that it lists or counts. */
+    public static List<Failure> of(CheckResult part) {
+        String checker = part.checker();
+        Map<String, Failure> failures = new LinkedHashMap<>();
+        evidence(part)
+                .forEach(each -> failures.merge(
+                        each.title(), new Failure(checker, each.title(), "", 1, each.message()), Failure::plus));
+        if (part.details().get(COUNTS) instanceof Map<?, ?> counts) {
+            counts.forEach((key, count) -> {
+                String anomaly = String.valueOf(key);
+                Failure listed = failures.get(anomaly);
+                long total = count instanceof Number number ? number.longValue() : 1;
+                failures.put(
+                        anomaly, new Failure(checker, anomaly, "", total, listed == null ? anomaly : listed.message));
+            });
+        }
+        if (checker.equals(Assessment.LIMITS) && part.details().get(EXCEEDED) instanceof Map<?, ?> exceeded) {
+            exceeded.forEach((limit, message) -> failures.put(
+                    String.valueOf(limit),
+                    new Failure(checker, String.valueOf(limit), "", 1, String.valueOf(message))));
+        }
+        return failures.isEmpty()
+                ? List.of(new Failure(checker, "", "", 1, part.reason()))
+                : new ArrayList<>(failures.values());
+    }
+
+    /** Returns the evidence of a result and of all its parts. */
+    public static Stream<Evidence> evidence(CheckResult result) {
+        return Stream.concat(result.evidence().stream(), result.parts().stream().flatMap(Failure::evidence));
+    }
+
+    /** Returns whether this is an exceeded limit rather than a violation. */
+    public boolean exceedsLimit() {
+        return checker.equals(Assessment.LIMITS);
+    }
+
+    /** Returns a copy that is attributed to a known bug. */
+    public Failure causedBy(String knownBug) {
+        return new Failure(checker, anomaly, knownBug, count, message);
+    }
+
+    /** Returns a copy that also counts the violations of another failure of the same kind. */
+    public Failure plus(Failure other) {
+        return new Failure(checker, anomaly, bug, count + other.count, message);
+    }
+}
