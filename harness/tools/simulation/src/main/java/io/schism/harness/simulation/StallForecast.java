@@ -42,14 +42,14 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
      *
      * @param model the cluster; stalls of a node count only while it is the leader
      * @param stalls the observed stalls
-     * @param exposure the time for which a longer stall would have been observed, summed over all nodes; empty if the
+     * @param observationTime the time for which a longer stall would have been observed, summed over all nodes; empty if the
      *     stalls are hypothetical, so that their rates are exact and no longer stall exists
      * @param recovery the time from the start of an election until writes succeed again
      */
     public static StallForecast of(
             ClusterModel model,
             List<Stalls> stalls,
-            Optional<Duration> exposure,
+            Optional<Duration> observationTime,
             Duration recovery,
             Duration period,
             long seed) {
@@ -61,9 +61,9 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
         double[][] possible = new double[REPETITIONS][];
         for (int i = 0; i < REPETITIONS; i++) {
             expected[i] = chain.run(observedRates, 0);
-            possible[i] = exposure.isEmpty()
+            possible[i] = observationTime.isEmpty()
                     ? expected[i]
-                    : chain.run(chain.plausibleRates(), chain.halfGamma() / Stalls.seconds(exposure.get()));
+                    : chain.run(chain.plausibleRates(), chain.halfGamma() / Stalls.seconds(observationTime.get()));
         }
         return new StallForecast(estimate(expected, possible, 0), estimate(expected, possible, 1));
     }

@@ -84,8 +84,8 @@ class StallForecastTest {
         assertThat(afterAYear.high()).isZero();
     }
 
-    private static StallForecast observed(Duration exposure) {
-        return StallForecast.of(ETCD, List.of(), Optional.of(exposure), Duration.ZERO, DAY, 1);
+    private static StallForecast observed(Duration observationTime) {
+        return StallForecast.of(ETCD, List.of(), Optional.of(observationTime), Duration.ZERO, DAY, 1);
     }
 
     private static StallForecast exact(ClusterModel model, Stalls stalls) {

@@ -153,7 +153,7 @@ public final class Advisor {
                 Outages.simulate(model, Way.PAUSE, FAILOVERS, seed).recovery().mean();
         // An fsync stalls a leader only while clients write. Other stalls are simulated for the worse, idle case.
         return Optional.of(StallForecast.of(
-                model.withClients(stalls.disk()), stalls.stalls(), stalls.exposure(), recovery, period, seed));
+                model.withClients(stalls.disk()), stalls.stalls(), stalls.observationTime(), recovery, period, seed));
     }
 
     /** Returns the p90 time for which writes fail when the leader shuts down gracefully. */

@@ -18,7 +18,7 @@ import org.apache.commons.statistics.distribution.BinomialDistribution;
  * The stalls that a cluster must live with, from its logs, its metrics or the user's assumptions. Immutable.
  *
  * @param stalls the classes of stalls with their rates; empty if no rate is known
- * @param exposure the time in which a longer stall would have been seen, summed over the members; empty if the rates
+ * @param observationTime the time in which a longer stall would have been seen, summed over the members; empty if the rates
  *     are hypothetical or unknown
  * @param lengths the lengths that occur, longest first; for a histogram, the upper bounds of its buckets
  * @param disk whether the longest stall is an fsync rather than a pause of the process
@@ -27,7 +27,7 @@ import org.apache.commons.statistics.distribution.BinomialDistribution;
  */
 public record StallProfile(
         List<Stalls> stalls,
-        Optional<Duration> exposure,
+        Optional<Duration> observationTime,
         List<Duration> lengths,
         boolean disk,
         Optional<String> slowNode,
@@ -198,6 +198,6 @@ public record StallProfile(
 
     /** Returns whether the frequency of the stalls is known. */
     public boolean hasRates() {
-        return exposure.isPresent() || !stalls.isEmpty();
+        return observationTime.isPresent() || !stalls.isEmpty();
     }
 }

@@ -203,11 +203,12 @@ final class AdviceText {
                     ? caveats
                     : List.of("To estimate elections per day, add --from-logs, --from-metrics or --fsync-spikes.");
         }
-        caveats.add(stalls.exposure()
-                .map(exposure -> "The data covers " + Diagnosis.span(exposure) + " of member time, so a longer stall"
+        caveats.add(stalls.observationTime()
+                .map(observationTime -> "The data covers " + Diagnosis.span(observationTime)
+                        + " of member time, so a longer stall"
                         + " could still hit the leader once every "
-                        + Diagnosis.span(exposure.dividedBy(RULE_OF_THREE)) + ". The intervals allow for that"
-                        + (exposure.toDays() < 7 ? "; a week of data would narrow them." : "."))
+                        + Diagnosis.span(observationTime.dividedBy(RULE_OF_THREE)) + ". The intervals allow for that"
+                        + (observationTime.toDays() < 7 ? "; a week of data would narrow them." : "."))
                 .orElse("The data covers too little time to estimate how often stalls occur."));
         if (diagnosis.metrics().isEmpty()) {
             caveats.add(conditions.timeouts().unloggedStalls());
