@@ -1,6 +1,6 @@
 # Packages the release archive, so build that first:
 #
-#   mvn -Prelease -Dquick -Dmaven.test.skip=true package
+#   mvn -Prelease -Dmaven.test.skip=true package
 #   docker build -t schism .
 #   docker run --rm --init -v schism-runs:/work schism test
 #

@@ -33,6 +33,8 @@
     <schism.excluded.soak>soak</schism.excluded.soak>
     <schism.excluded.corpus>corpus</schism.excluded.corpus>
     <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
+    <!-- Most test JVMs compute too little for the optimizing compiler to pay off. -->
+    <schism.test.jit>-XX:TieredStopAtLevel=1</schism.test.jit>
     <schism.test.jvm>-Xmx2g</schism.test.jvm>
 
     <!-- Runtime dependencies. -->
@@ -401,8 +403,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- These JVMs live for seconds, too briefly for the optimizing compiler to pay off. -->
-            <argLine>${schism.test.access} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${schism.test.jvm}</argLine>
+            <argLine>${schism.test.access} ${schism.test.jit} -XX:+UseSerialGC ${schism.test.jvm}</argLine>
             <excludedGroups>${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
           </configuration>
         </plugin>
@@ -412,7 +413,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${schism.test.access} ${schism.test.jvm}</argLine>
+            <argLine>${schism.test.access} ${schism.test.jit} -XX:+UseSerialGC ${schism.test.jvm}</argLine>
             <excludedGroups>${schism.excluded.soak}</excludedGroups>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <!-- Integration tests mostly wait, so two forked JVMs fit on two cores. -->
@@ -501,17 +502,11 @@
 
   <profiles>
     <!--
-      Lint, Error Prone and the format check. -Dquick skips them, as ./schism does. They also stay off on JDKs newer than
-      the range below: each JDK adds warnings and changes the javac internals that the tools use. Try one with -Panalysis.
+      Lint, Error Prone and the format check, which CI adds to the tests. They are not part of the default build: they
+      double its time, and each new JDK adds warnings and changes the javac internals that the tools use.
     -->
     <profile>
       <id>analysis</id>
-      <activation>
-        <jdk>[17,26)</jdk>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

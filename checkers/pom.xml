@@ -41,6 +41,8 @@
             <include>**/*Test.java</include>
           </includes>
           <groups>randomized</groups>
+          <!-- These tests compute for minutes, so they keep the optimizing compiler. -->
+          <argLine>-XX:+UseSerialGC ${schism.test.jvm}</argLine>
           <systemPropertyVariables>
             <schism.trials>all</schism.trials>
           </systemPropertyVariables>

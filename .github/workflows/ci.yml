@@ -23,7 +23,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
-      - run: mvn -B --no-transfer-progress verify
+      - run: mvn -B --no-transfer-progress verify -Panalysis
 
   integration:
     name: Integration tests
@@ -39,7 +39,7 @@ jobs:
           sudo apt-get update -q
           sudo apt-get install -y -q --no-install-recommends etcd-server etcd-client
           ./schism fetch etcd 3.5 3.6 3.7
-      - run: mvn -B --no-transfer-progress -Pit -Dquick -DskipUnitTests verify
+      - run: mvn -B --no-transfer-progress -Pit -DskipUnitTests verify
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

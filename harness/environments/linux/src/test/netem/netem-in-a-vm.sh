@@ -15,4 +15,4 @@ else
 fi
 "$home/harness/environments/linux/src/test/netem/make-vm.sh" "$work"
 cd "$home"
-SCHISM_NETEM_VM=$(cd "$work" && pwd -P) mvn -q -Dquick -Pit -DskipUnitTests -pl harness/environments/linux -am verify -Dit.test=NetemMachineIT -Dfailsafe.failIfNoSpecifiedTests=false
+SCHISM_NETEM_VM=$(cd "$work" && pwd -P) mvn -q -Pit -DskipUnitTests -pl harness/environments/linux -am verify -Dit.test=NetemMachineIT -Dfailsafe.failIfNoSpecifiedTests=false

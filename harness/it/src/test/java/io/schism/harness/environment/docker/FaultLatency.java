@@ -31,7 +31,7 @@ import java.util.Set;
  * Benchmark that prints how long each fault takes to inject and heal on five idle etcd containers. The first injection
  * is reported separately.
  *
- * <p>Run it manually on the harness test class path, after {@code mvn -Dquick test-compile} and {@code mvn
+ * <p>Run it manually on the harness test class path, after {@code mvn test-compile} and {@code mvn
  * dependency:build-classpath}. Arguments are fault names, such as {@code pause@one}.
  */
 final class FaultLatency {

@@ -23,7 +23,7 @@ import java.util.logging.Logger;
  */
 final class ReleasedJetcd {
     private static final String ENTRY = "io.schism.jetcd.JetcdStores";
-    private static final String REPAIR = "use the release archive, or run mvn -Dquick package in a clone";
+    private static final String REPAIR = "use the release archive, or run mvn package in a clone";
     private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.replay.");
 
     /**

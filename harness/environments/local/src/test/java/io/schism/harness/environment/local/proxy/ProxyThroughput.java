@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A benchmark that prints round trips per second over plain sockets, directly and through the proxy, and the proxy
- * thread's CPU time per round trip. After {@code mvn -Dquick test-compile}, run this class manually with the test class
+ * thread's CPU time per round trip. After {@code mvn test-compile}, run this class manually with the test class
  * path of this module. The arguments are the connection counts to measure.
  */
 final class ProxyThroughput {
