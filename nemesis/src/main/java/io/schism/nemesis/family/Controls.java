@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,9 @@ public final class Controls {
     private final Map<Class<?>, Object> ports;
     private final SharedProcesses processes;
     private final Optional<SharedClocks> clocks;
+    private final NodeRenaming renaming = new NodeRenaming();
+    /** The faults whose {@link PlannedFault#LEADER} has been applied. A fault may ask for its nodes several times. */
+    private final Set<Integer> renamedFor = ConcurrentHashMap.newKeySet();
 
     private Controls(Builder builder) {
         cluster = builder.cluster;
@@ -94,7 +99,8 @@ public final class Controls {
     }
 
     /**
-     * Returns the nodes that the plan names for this fault, in the plan's order, or an empty list.
+     * Returns the nodes that the plan names for this fault, in the plan's order, or an empty list. Applies
+     * {@link PlannedFault#LEADER}.
      *
      * @throws FaultException if a named node does not exist
      */
@@ -103,13 +109,22 @@ public final class Controls {
         if (names.isEmpty()) {
             return List.of();
         }
+        String plannedLeader = planned.get(PlannedFault.LEADER);
+        if (!plannedLeader.isEmpty() && renamedFor.add(planned.id())) {
+            leader().ifPresent(leader -> renaming.assign(member(plannedLeader), leader));
+        }
         return Stream.of(names.split(","))
-                .map(name -> nodes().stream()
-                        .filter(node -> node.name().equals(name.strip()))
-                        .findFirst()
-                        .orElseThrow(() -> new FaultException("the plan names " + name.strip()
-                                + ", which is not in the cluster; use one of " + Node.names(nodes()))))
+                .map(this::member)
+                .map(renaming::actual)
                 .toList();
+    }
+
+    private Node member(String name) {
+        return nodes().stream()
+                .filter(node -> node.name().equals(name.strip()))
+                .findFirst()
+                .orElseThrow(() -> new FaultException("the plan names " + name.strip()
+                        + ", which is not in the cluster; use one of " + Node.names(nodes())));
     }
 
     /**

@@ -167,17 +167,20 @@ public final class FaultVariant {
         Map<String, Parameter<?>> known = new LinkedHashMap<>();
         parameters().forEach(parameter -> known.put(parameter.name(), parameter));
         String context = " of fault " + planned.id() + ", " + planned.label() + ", ";
-        planned.parameters().forEach((key, value) -> {
-            Parameter<?> parameter = known.get(key);
-            if (parameter == null) {
-                throw new IllegalArgumentException("parameter (" + key + ")" + context + "is not known; use one of "
-                        + String.join(", ", known.keySet()));
-            }
-            if (!parameter.accepts(value)) {
-                throw new IllegalArgumentException(
-                        "parameter " + key + " (" + value + ")" + context + "must be " + parameter.range());
-            }
-        });
+        boolean namesNodes = known.containsKey(PlannedFault.NODES.name());
+        (namesNodes ? planned.without(PlannedFault.LEADER) : planned)
+                .parameters()
+                .forEach((key, value) -> {
+                    Parameter<?> parameter = known.get(key);
+                    if (parameter == null) {
+                        throw new IllegalArgumentException("parameter (" + key + ")" + context
+                                + "is not known; use one of " + String.join(", ", known.keySet()));
+                    }
+                    if (!parameter.accepts(value)) {
+                        throw new IllegalArgumentException(
+                                "parameter " + key + " (" + value + ")" + context + "must be " + parameter.range());
+                    }
+                });
     }
 
     /**

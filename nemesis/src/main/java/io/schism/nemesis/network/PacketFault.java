@@ -128,7 +128,8 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
 
     @Override
     public String name() {
-        return impairment.kind() + " around " + Node.names(nodes);
+        boolean oneLink = nodes.size() == 2 && links.equals(Scope.BETWEEN.links(nodes, nodes));
+        return impairment.kind() + (oneLink ? " between " : " around ") + Node.names(nodes);
     }
 
     @Override

@@ -16,6 +16,8 @@ enum Scope {
     PEERS_IN,
     /** Outbound links to the other members. */
     PEERS_OUT,
+    /** Links from one target to another. */
+    BETWEEN,
     /** Links to and from the clients. */
     CLIENTS,
     /** All peer and client links. */
@@ -25,7 +27,7 @@ enum Scope {
     static final Parameter<Scope> LINKS = Parameter.choice(
             "links",
             "peers",
-            "the links to impair: peer links in both directions or one, client links, or all",
+            "the links to impair: peer links in both directions or one, links between the targets, client links, or all",
             List.of(values()),
             Scope::id);
 
@@ -39,6 +41,9 @@ enum Scope {
             }
             if (this == PEERS || this == PEERS_IN || this == ALL) {
                 links.addAll(Cut.oneWay(others, List.of(node)));
+            }
+            if (this == BETWEEN) {
+                links.addAll(Cut.oneWay(List.of(node), Cut.without(targets, List.of(node))));
             }
             if (this == CLIENTS || this == ALL) {
                 Link link = new Link(Node.CLIENTS, node);

@@ -58,8 +58,8 @@ public record FaultEvent(
     }
 
     /**
-     * The fault was planned. Emitted once per fault: before the run or, with {@code --faults targeted}, when the fault
-     * is scheduled.
+     * The fault was planned. Emitted once per fault: before the run; with {@code --faults targeted}, when the fault
+     * is scheduled; and for a fault that was {@linkplain Nemesis#inject injected on request}, when it has ended.
      */
     public record Planned(
             Duration at,

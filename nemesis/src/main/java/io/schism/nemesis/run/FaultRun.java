@@ -57,6 +57,8 @@ final class FaultRun implements Runnable {
      */
     private int measurementErrors;
 
+    private Duration held = Duration.ZERO;
+
     FaultRun(
             PlannedFault planned,
             FaultVariant variant,
@@ -92,6 +94,16 @@ final class FaultRun implements Runnable {
                 activeFaults.remove(planned.id());
             }
         }
+    }
+
+    /** Returns how long the fault was active before healing began. Call this after {@link #run}, on its thread. */
+    Duration held() {
+        return held;
+    }
+
+    /** Records the plan entry that repeats this fault, with the name and the targets that it had. */
+    void announceAs(PlannedFault entry) {
+        events.event(entry, name, targets, new FaultEvent.Planned(entry));
     }
 
     private Optional<Fault> choose() {
@@ -134,10 +146,12 @@ final class FaultRun implements Runnable {
                 () -> inject(fault, startNanos),
                 late -> healLate(fault, late, startNanos),
                 injecting::countDown);
+        long activeSince = events.now();
         try {
             begun(fault, startNanos, before);
             verifyAndHold(activeFault);
         } finally {
+            held = Duration.ofNanos(events.now() - activeSince);
             heal(activeFault);
         }
     }

@@ -3,12 +3,15 @@ package io.schism.nemesis.run;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.run.FaultEvent.Planned;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +23,8 @@ import java.util.function.LongSupplier;
  * Executes a fault plan alongside the workload. Each fault runs on its own thread, so faults can overlap and a slow one
  * does not delay the others. Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
  *
- * <p>Each instance serves one run. Call {@link #start} once; {@link #stop} and {@link #close} are idempotent and
- * thread-safe.
+ * <p>Each instance serves one run. Either call {@link #start} once, or {@link #inject} faults one by one. {@link #stop}
+ * and {@link #close} are idempotent and thread-safe.
  */
 public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
@@ -31,13 +34,20 @@ public final class Nemesis implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+    /** The hold time of a fault that lasts until it is healed on request. */
+    private static final Duration INDEFINITELY = Duration.ofDays(365);
+
     private final FaultCatalog catalog;
     private final Controls controls;
     private final NemesisOptions options;
     private final FaultEvents events;
     private final ActiveFaults activeFaults = new ActiveFaults();
     private final CountDownLatch stopping = new CountDownLatch(1);
+    /** The signal that ends each active fault that {@link #inject} started, by id. */
+    private final Map<Integer, CountDownLatch> releases = new ConcurrentHashMap<>();
+
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private int lastId;
 
     /**
      * Creates a nemesis without starting it.
@@ -94,6 +104,59 @@ public final class Nemesis implements AutoCloseable {
                 stopped = stopping.getCount() == 0;
             }
         });
+    }
+
+    /**
+     * Injects a fault now, in the background, and keeps it active until {@link #heal} or {@link #stop}. It is admitted,
+     * verified and healed like a planned fault. Its {@code planned} event comes last, when its duration is known, so
+     * the event log is a replayable plan. Thread-safe.
+     *
+     * @param parameters the parameters as in a plan; {@link PlannedFault#LEADER} only applies to a replay
+     * @return the id of the fault
+     * @throws IllegalArgumentException if the fault is unknown or unsupported, or a parameter is invalid
+     * @throws IllegalStateException if this nemesis has been stopped
+     */
+    public synchronized int inject(String family, String variantName, Map<String, String> parameters) {
+        if (stopping.getCount() == 0) {
+            throw new IllegalStateException("the run is ending, so no fault can be injected");
+        }
+        FaultVariant variant = catalog.variant(family, variantName);
+        int id = lastId + 1;
+        Duration hold = variant.instantaneous() ? Duration.ZERO : INDEFINITELY;
+        PlannedFault fault = new PlannedFault(id, now(), hold, family, variantName, id, parameters);
+        catalog.check(new Plan(List.of(fault)), controls);
+        lastId = id;
+        CountDownLatch release = new CountDownLatch(1);
+        releases.put(id, release);
+        FaultRun run = new FaultRun(
+                fault.without(PlannedFault.LEADER), variant, controls, options, activeFaults, events, release);
+        launch("nemesis fault " + id, () -> {
+            try {
+                run.run();
+            } finally {
+                releases.remove(id);
+                run.announceAs(variant.instantaneous() ? fault : fault.withHold(run.held()));
+            }
+        });
+        return id;
+    }
+
+    /** Starts healing a fault that {@link #inject} returned. Does nothing if it has ended. Thread-safe. */
+    public void heal(int id) {
+        CountDownLatch release = releases.get(id);
+        if (release != null) {
+            release.countDown();
+        }
+    }
+
+    /** Starts healing all faults that {@link #inject} has injected so far. Thread-safe. */
+    public void healAll() {
+        releases.values().forEach(CountDownLatch::countDown);
+    }
+
+    private synchronized void requestStop() {
+        stopping.countDown();
+        healAll();
     }
 
     /**
@@ -167,7 +230,7 @@ public final class Nemesis implements AutoCloseable {
      * done. A timeout is recorded as a problem in the summary.
      */
     public void stop() {
-        stopping.countDown();
+        requestStop();
         Duration timeout = options.stopTimeout();
         if (!await(timeout)) {
             threads.stream()
@@ -220,7 +283,7 @@ public final class Nemesis implements AutoCloseable {
         Thread thread = DaemonThread.of(name, work);
         thread.setUncaughtExceptionHandler((died, reason) -> {
             events.nemesisFailed(died.getName() + " died: " + reason);
-            stopping.countDown();
+            requestStop();
         });
         threads.add(thread);
         thread.start();

@@ -29,6 +29,7 @@ public final class Parameter<T> {
     private final String defaultValue;
     private final String description;
     private final String range;
+    private final List<String> choices;
     private final Function<String, Optional<T>> parser;
 
     /**
@@ -41,6 +42,17 @@ public final class Parameter<T> {
      */
     public Parameter(
             String name, String defaultValue, String description, String range, Function<String, Optional<T>> parser) {
+        this(name, defaultValue, description, range, List.of(), parser);
+    }
+
+    private Parameter(
+            String name,
+            String defaultValue,
+            String description,
+            String range,
+            List<String> choices,
+            Function<String, Optional<T>> parser) {
+        this.choices = choices;
         this.name = Objects.requireNonNull(name, "name");
         this.defaultValue = Objects.requireNonNull(defaultValue, "defaultValue");
         this.description = Objects.requireNonNull(description, "description");
@@ -83,6 +95,7 @@ public final class Parameter<T> {
                 defaultValue,
                 description,
                 "one of " + choices.stream().map(id).collect(Collectors.joining(", ")),
+                choices.stream().map(id).toList(),
                 text -> choices.stream()
                         .filter(choice -> id.apply(choice).equals(text))
                         .findFirst());
@@ -173,6 +186,11 @@ public final class Parameter<T> {
                 description,
                 range + ", " + allowed,
                 text -> parser.apply(text).filter(predicate));
+    }
+
+    /** Returns the valid values of a {@linkplain #choice choice}, or an empty list for any other parameter. */
+    public List<String> choices() {
+        return choices;
     }
 
     /** Returns the name used in plans. */

@@ -26,6 +26,15 @@ public record PlannedFault(
     public static final Parameter<String> NODES =
             Parameter.text("nodes", "", "the nodes to target, such as n2,n3; if empty, they are chosen at random");
 
+    /**
+     * The parameter that names the leader at the time when {@link #NODES} were chosen. If another node leads when the
+     * fault is injected, the two swap names for the rest of the plan. Accepted by every fault that accepts nodes.
+     */
+    public static final Parameter<String> LEADER = Parameter.text(
+            "leader",
+            "",
+            "the node that led when `nodes` were chosen; if another node leads now, the two swap names from here on");
+
     /** The parameter that skips the fault if it would break the quorum. Accepted by every fault. */
     public static final Parameter<Boolean> KEEP_QUORUM = Parameter.choice(
             "keepQuorum",
@@ -64,6 +73,13 @@ public record PlannedFault(
     /** Returns a copy with a different hold time. */
     public PlannedFault withHold(Duration other) {
         return new PlannedFault(id, at, other, fault, variant, seed, parameters);
+    }
+
+    /** Returns a copy without the given parameter. */
+    public PlannedFault without(Parameter<?> parameter) {
+        Map<String, String> others = new LinkedHashMap<>(parameters);
+        others.remove(parameter.name());
+        return new PlannedFault(id, at, hold, fault, variant, seed, others);
     }
 
     /** Returns the label as {@code --faults} accepts it, such as {@code partition:halves}. */

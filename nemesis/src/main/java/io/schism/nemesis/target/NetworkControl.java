@@ -1,6 +1,7 @@
 package io.schism.nemesis.target;
 
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 
 /** Impairs traffic between nodes, and between clients and nodes. Impairments may overlap. Thread-safe. */
@@ -31,6 +32,11 @@ public interface NetworkControl {
      */
     default Optional<String> mechanism() {
         return Optional.empty();
+    }
+
+    /** Returns the bytes that have been sent on each link, delivered or not. Empty if they are not counted. */
+    default Map<Link, Long> bytesSent() {
+        return Map.of();
     }
 
     /** An active link impairment. */

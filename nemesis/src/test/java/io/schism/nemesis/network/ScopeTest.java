@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,5 +34,11 @@ class ScopeTest {
                 .collect(Collectors.joining(" "));
 
         assertThat(found).isEqualTo(links);
+    }
+
+    @Test
+    void selectsOnlyLinksBetweenTargets() {
+        assertThat(Scope.BETWEEN.links(ALL.subList(0, 2), ALL))
+                .containsExactlyInAnyOrder(new Link("n1", "n2"), new Link("n2", "n1"));
     }
 }

@@ -57,6 +57,8 @@ final class FaultPage {
               `5m`; numbers without a unit are nanoseconds.
             - `seed` determines random choices, such as the affected node.
             - `parameters` are optional. Each family below lists its own. Every fault also takes KEEP_QUORUM.
+            - A fault that takes `nodes` also takes `leader`, the node that led when `nodes` were chosen. If another node leads when the fault is injected,
+              the two swap names for the rest of the plan. [`play`](../how-to/play.md) writes such plans.
 
             `./schism test --plan runs/register/latest/faults.jsonl` repeats the faults of the last run. Use the same `--nodes`, `--time-limit` and `--seed`.
 

@@ -271,6 +271,13 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     }
 
     @Override
+    public Map<Link, Long> bytesSent() {
+        Map<Link, Long> bytes = new LinkedHashMap<>();
+        links.forEach((link, state) -> bytes.put(link, state.bytesSent()));
+        return bytes;
+    }
+
+    @Override
     public Optional<String> unsupportedReason(LinkImpairment impairment) {
         return impairment instanceof LinkImpairment.Loss
                 ? packetLoss.unsupportedReason()

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The active impairments and open connections of one directed link. Confined to the event loop.
@@ -21,6 +22,7 @@ final class LinkState {
     private final List<LinkEffect> effects = new ArrayList<>();
     private final Set<Connection> connections = new LinkedHashSet<>();
     private List<TokenBucket> rates = List.of();
+    private final LongAdder bytesSent = new LongAdder();
     private boolean dropped;
     private boolean refusing;
     private int marks;
@@ -98,7 +100,13 @@ final class LinkState {
         return marks;
     }
 
+    /** Returns the bytes that have arrived so far. Unlike the other methods, this one is thread-safe. */
+    long bytesSent() {
+        return bytesSent.sum();
+    }
+
     void arrived(long bytes) {
+        bytesSent.add(bytes);
         for (LinkEffect effect : effects) {
             effect.affectedBytes().add(bytes);
         }
