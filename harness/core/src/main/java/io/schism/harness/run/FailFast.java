@@ -20,10 +20,12 @@ final class FailFast implements RunListener {
     private final SoakOptions options;
     private final RunProgress progress;
     private final Consumer<String> progressLog;
+    private final boolean interactive;
     private volatile boolean announced;
     private volatile @Nullable Duration stoppedAfter;
 
-    FailFast(SoakOptions options, RunProgress progress, Consumer<String> progressLog) {
+    FailFast(SoakOptions options, RunProgress progress, Consumer<String> progressLog, boolean interactive) {
+        this.interactive = interactive;
         this.options = options;
         this.progress = progress;
         this.progressLog = progressLog;
@@ -40,9 +42,12 @@ final class FailFast implements RunListener {
         if (options.failFast()) {
             stoppedAfter = elapsed;
         }
+        String next = options.failFast()
+                ? "; stopping"
+                : interactive ? "" : "; continuing (Ctrl-C or --fail-fast stops here)";
         progressLog.accept(String.join(" and ", verdict.violated()) + " found a violation after "
                 + Formats.duration(elapsed.toNanos())
-                + (options.failFast() ? "; stopping" : "; continuing (Ctrl-C or --fail-fast stops here)"));
+                + next);
     }
 
     /** Returns whether the workload must end, or has ended, because of a violation. */

@@ -25,6 +25,7 @@ import io.schism.nemesis.run.NemesisSummary;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.AvailableFaults;
 import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
@@ -53,8 +54,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the faults of a run: generated from the seed, read from a file, or chosen during the run ({@code --faults
- * targeted}).
+ * Plans the faults of a run: generated from the seed, read from a file, chosen during the run ({@code --faults
+ * targeted}), or left to the caller of an {@linkplain TestRun#interactive interactive} run.
  */
 final class FaultPlanning {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
@@ -63,6 +64,7 @@ final class FaultPlanning {
     private final FaultCatalog catalog;
     private final Optional<Plan> explicitPlan;
     private final FaultSelection selection;
+    private final boolean interactive;
 
     /**
      * Reads the plan file if there is one, and otherwise parses the fault selection.
@@ -70,6 +72,12 @@ final class FaultPlanning {
      * @throws IllegalArgumentException if a fault or parameter is unknown, or the file is not a valid plan
      */
     FaultPlanning(RunConfiguration configuration) {
+        this(configuration, false);
+    }
+
+    /** Like {@link #FaultPlanning(RunConfiguration)}; an interactive run offers its faults but schedules none. */
+    FaultPlanning(RunConfiguration configuration, boolean interactive) {
+        this.interactive = interactive;
         this.configuration = configuration;
         this.catalog = configuration.plugins().faults();
         this.explicitPlan = configuration.plan().map(file -> PlanFile.read(configuration.plugins(), file));
@@ -144,6 +152,9 @@ final class FaultPlanning {
      * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
      */
     Faults faults(Controls controls, Database system, Consumer<String> progress) {
+        if (interactive) {
+            return new Faults(needs(), "with faults on request", (nemesis, log) -> {});
+        }
         TimeScale scale = ElectionTimeout.of(system)
                 .map(timeout -> TimeScale.of(timeout, configuration.timeLimit()))
                 .orElse(TimeScale.NONE);
@@ -197,6 +208,9 @@ final class FaultPlanning {
      * the run; empty if there is neither. If faults are optional, injecting any one of them suffices.
      */
     Optional<String> missing(NemesisSummary summary) {
+        if (interactive) {
+            return Optional.empty();
+        }
         if (configuration.targeted() && summary.injectedFamilies().isEmpty()) {
             return Optional.of("no fault was injected: "
                     + summary.missed().stream()
@@ -237,6 +251,16 @@ final class FaultPlanning {
                         .flatMap(family -> summary.missedReason(family).stream())
                         .findFirst()
                         .orElse("the run was too short; increase --time-limit or decrease --fault-interval");
+    }
+
+    /** Returns why a fault cannot be injected on request, with a hint, or empty if it can. */
+    Optional<String> unavailableReason(String family, String variant, Controls controls) {
+        boolean offered = selection.items().stream()
+                .anyMatch(item -> item.fault().equals(family)
+                        && item.variant().map(variant::equals).orElse(true));
+        return interactive && offered
+                ? catalog.variant(family, variant).unsupportedReason(controls)
+                : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
     }
 
     /** Creates a nemesis without starting it. */

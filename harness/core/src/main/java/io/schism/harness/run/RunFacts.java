@@ -15,6 +15,8 @@ import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.KeyValue;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -106,6 +108,30 @@ final class RunFacts {
                     + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
                     + (ignored.size() == 1 ? "that option" : "these options"));
         }
+    }
+
+    /** Returns the parameters of an interactive run, changed to those of the planned run that repeats its faults. */
+    static RunInfo asReplay(RunInfo info, Path plan, Duration elapsed) {
+        String timeLimit = elapsed.toSeconds() + 1 + "s";
+        Map<String, @Nullable Object> options = new LinkedHashMap<>(info.configuration());
+        List.of("faults", "optional-faults", "intensity", "targets", "keep-quorum")
+                .forEach(option -> options.put(option, null));
+        options.put("plan", plan.toString());
+        options.put("time-limit", timeLimit);
+        List<String> command = new ArrayList<>(info.commandLine());
+        command.addAll(List.of("--time-limit", timeLimit, "--plan", plan.toString()));
+        return new RunInfo(
+                info.workload(),
+                info.system(),
+                info.environment(),
+                info.nodes(),
+                info.concurrency(),
+                info.seed(),
+                info.started(),
+                info.ended(),
+                command,
+                options,
+                info.versions());
     }
 
     /** Returns the initial content of {@code run.json}. */

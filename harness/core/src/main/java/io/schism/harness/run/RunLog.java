@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the run directory: the history and faults as they happen, the verdict and report at the end. Thread-safe. */
 final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     private final RunDirectory directory;
-    private final RunInfo info;
+    private volatile RunInfo info;
     private final Recorder recorder;
     private final JsonLines faults;
     private final Clock clock;
@@ -195,6 +195,30 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
                 trackHeap,
                 directory.resourcesFile(),
                 sample -> online.publish(listener -> listener.onResources(sample)));
+    }
+
+    RunInfo info() {
+        return info;
+    }
+
+    RunDirectory directory() {
+        return directory;
+    }
+
+    /** Returns the run so far, checked by the given checkers; empty if the history is no longer in memory. */
+    Optional<RunRecord> checkSoFar(List<Checker> checkers) {
+        if (checkers.isEmpty() || !recorder.inMemory()) {
+            return Optional.empty();
+        }
+        History history = recorder.history();
+        CheckResult result = new CombinedChecker("run", checkers, List.of()).check(history, budget);
+        return Optional.of(
+                new RunRecord(info, history, directory.readFaults(), result, List.of(), directory.readRoles()));
+    }
+
+    /** Replaces the parameters that {@link #conclude} stores. */
+    void amendInfo(RunInfo amended) {
+        info = amended;
     }
 
     Recorder recorder() {

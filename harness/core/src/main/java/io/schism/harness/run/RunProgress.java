@@ -1,22 +1,29 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.replica.Observation;
 import io.schism.harness.run.engine.Engine;
 import io.schism.harness.run.engine.Progress;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Healed;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The live status of a run: its phase, operation counts and active faults. Thread-safe. */
+/** The live status of a run: its phase, operation counts, leader and active faults. Thread-safe. */
 public final class RunProgress {
     private final Map<Integer, String> faults = new ConcurrentSkipListMap<>();
+    /** The latest status of each node that responded to the last poll. */
+    private final Map<String, Observation.Status> statuses = new ConcurrentHashMap<>();
+
+    private volatile boolean leaderSeen;
     private volatile PhaseStart phaseStart = new PhaseStart(Phase.STARTING, System.nanoTime());
     private volatile @Nullable Engine engine;
     private volatile @Nullable Duration stoppedAfter;
@@ -79,6 +86,36 @@ public final class RunProgress {
             }
             listener.accept(event);
         };
+    }
+
+    /** Returns a listener that tracks the leader. */
+    RunListener leaderWatch() {
+        return new RunListener() {
+            @Override
+            public void onNodeStatus(Observation observation) {
+                if (observation instanceof Observation.Status status) {
+                    statuses.put(status.node(), status);
+                    if (status.leads()) {
+                        leaderSeen = true;
+                    }
+                } else if (observation instanceof Observation.NoResponse silence
+                        && silence.query() == Observation.Query.STATUS) {
+                    statuses.remove(silence.node());
+                }
+            }
+        };
+    }
+
+    /**
+     * Describes the leader with the highest term, as of the last status poll: {@code leader n2, term 3} or {@code no
+     * leader}. Empty if no node has ever reported that it leads.
+     */
+    public Optional<String> describeLeader() {
+        return statuses.values().stream()
+                .filter(Observation.Status::leads)
+                .max(Comparator.comparingLong(Observation.Status::term))
+                .map(leader -> "leader " + leader.node() + ", term " + leader.term())
+                .or(() -> leaderSeen ? Optional.of("no leader") : Optional.empty());
     }
 
     void verdictSoFar(InterimVerdict current) {

@@ -41,8 +41,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one test run from setup to verdict. Call {@link #execute} once. {@link #stop} and {@link #progress} are
- * thread-safe.
+ * Executes one test run from setup to verdict. Call {@link #execute} once. {@link #stop}, {@link #progress} and
+ * {@link #cluster} are thread-safe.
  */
 public final class TestRun {
     /**
@@ -58,6 +58,7 @@ public final class TestRun {
     private final Workload workload;
     private final WorkloadOptions options;
     private final Database system;
+    private final boolean interactive;
     private final FaultPlanning planning;
     private final RunProgress progress = new RunProgress();
     private final FailFast failFast;
@@ -67,6 +68,7 @@ public final class TestRun {
     private @Nullable Checker replicaChecker;
     private volatile @Nullable Engine engine;
     private volatile @Nullable Thread runner;
+    private volatile @Nullable LiveCluster cluster;
 
     /**
      * Prepares a run without starting nodes or writing files. It may pull an image and query its version.
@@ -76,16 +78,32 @@ public final class TestRun {
      * @throws EnvironmentException if a required binary or image is missing
      */
     public TestRun(RunConfiguration configuration, Consumer<String> progressLog) {
+        this(configuration, progressLog, false);
+    }
+
+    /**
+     * Prepares a run whose faults are not scheduled, but {@linkplain LiveCluster#inject injected on request}. The
+     * configuration's faults are those on offer. The run lasts until its workload's generator is exhausted, and is then
+     * stored as the run that replays it: {@code --time-limit} and {@code --plan} are added to its command line.
+     *
+     * @see #TestRun(RunConfiguration, Consumer)
+     */
+    public static TestRun interactive(RunConfiguration configuration, Consumer<String> progressLog) {
+        return new TestRun(configuration, progressLog, true);
+    }
+
+    private TestRun(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
+        this.interactive = interactive;
         this.progressLog = progressLog;
         this.workload = configuration.selectedWorkload();
         this.configuration = configuration;
-        this.planning = new FaultPlanning(configuration);
+        this.planning = new FaultPlanning(configuration, interactive);
         this.system =
                 RunFacts.system(configuration, workload, planning.needs().contains(Control.VERSIONS), progressLog);
         this.options = RunFacts.workload(configuration, system);
-        this.failFast = new FailFast(configuration.soak(), progress, progressLog);
+        this.failFast = new FailFast(configuration.soak(), progress, progressLog, interactive);
         this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
-        listeners.addAll(List.of(failFast, finalPhase));
+        listeners.addAll(List.of(failFast, finalPhase, progress.leaderWatch()));
         // Fail early if the workload rejects these options.
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
     }
@@ -213,6 +231,16 @@ public final class TestRun {
         return progress;
     }
 
+    /** Returns the configuration of the run. */
+    public RunConfiguration configuration() {
+        return configuration;
+    }
+
+    /** Returns the cluster, or empty until the workload starts. */
+    public Optional<LiveCluster> cluster() {
+        return Optional.ofNullable(cluster);
+    }
+
     private void startCluster(Environment environment, RunDirectory directory) {
         progressLog.accept("starting " + system.name() + " on " + Formats.count(configuration.nodes(), "node") + " ("
                 + environment.name() + ")");
@@ -259,6 +287,7 @@ public final class TestRun {
                 workloadEngine.stop();
             });
             progressLog.accept("running " + workload.name() + " " + faults.description());
+            cluster = new LiveCluster(environment, system, log, checkers(), planning, controls, nemesis);
             progress.enter(Phase.RUNNING);
             faults.start().accept(nemesis, log);
             try (@Nullable LaggingNode lag = planning.startLaggingNode(controls, workload)) {
@@ -267,6 +296,10 @@ public final class TestRun {
                                 workload.pacedGenerator(options), log::checkingIsBehind, failFast::triggered),
                         progress,
                         configuration.timeLimit());
+            }
+            if (interactive) {
+                log.amendInfo(
+                        RunFacts.asReplay(log.info(), log.directory().faultsFile(), Duration.ofNanos(log.nanos())));
             }
             progress.enter(Phase.HEALING);
             nemesis.stop();

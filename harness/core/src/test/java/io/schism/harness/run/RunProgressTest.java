@@ -2,6 +2,10 @@ package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.Query;
+import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.replica.Observation.Timing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.FaultEvent.Begun;
@@ -30,6 +34,25 @@ class RunProgressTest {
         events.accept(event(2, "kill n2", new Healed(Duration.ZERO, 1)));
         assertThat(progress.faults()).containsExactly("pause n1");
         assertThat(forwardedEvents).hasSize(4);
+    }
+
+    @Test
+    void namesTheRespondingLeaderWithTheHighestTerm() {
+        RunProgress progress = new RunProgress();
+        RunListener listener = progress.leaderWatch();
+        Timing timing = new Timing(0, 0, false);
+
+        listener.onNodeStatus(new Status("n2", timing, true, false, 1, null, null, 0, 0));
+        assertThat(progress.describeLeader()).isEmpty();
+
+        listener.onNodeStatus(new Status("n2", timing, true, true, 3, null, null, 0, 0));
+        listener.onNodeStatus(new Status("n1", timing, true, true, 2, null, null, 0, 0));
+        listener.onNodeStatus(new NoResponse("n2", timing, Query.HASH, "compacted"));
+        assertThat(progress.describeLeader()).contains("leader n2, term 3");
+
+        listener.onNodeStatus(new Status("n1", timing, true, false, 3, null, "n2", 0, 0));
+        listener.onNodeStatus(new NoResponse("n2", timing, Query.STATUS, "timeout"));
+        assertThat(progress.describeLeader()).contains("no leader");
     }
 
     private static FaultEvent event(int id, String name, FaultEvent.Details what) {

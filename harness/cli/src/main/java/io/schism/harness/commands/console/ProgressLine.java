@@ -95,7 +95,7 @@ public final class ProgressLine implements AutoCloseable {
         last = now;
         return String.format(
                         Locale.ROOT,
-                        "%s %d of %d s  %.0f/s  ok %,d  fail %,d  info %,d  %s%s",
+                        "%s %d of %d s  %.0f/s  ok %,d  fail %,d  info %,d  %s%s%s",
                         phase,
                         seconds,
                         limit.toSeconds(),
@@ -106,6 +106,7 @@ public final class ProgressLine implements AutoCloseable {
                         run.verdictSoFar()
                                 .map(verdict -> verdict.describe() + "  ")
                                 .orElse(""),
+                        run.describeLeader().map(leader -> leader + "  ").orElse(""),
                         faults)
                 .stripTrailing();
     }
