@@ -9,12 +9,20 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>schism-learn</artifactId>
-  <description>Interactive lessons on failure modes.</description>
+  <description>Interactive lessons on failure modes, and the live page of a running cluster.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-checkers</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-nemesis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-workloads</artifactId>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>

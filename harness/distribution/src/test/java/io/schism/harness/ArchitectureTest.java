@@ -115,7 +115,7 @@ class ArchitectureTest {
     /** Each harness package may depend only on the packages that follow it in this list. */
     private static ArchRule layering() {
         List<String> rooms = Stream.of(
-                        "commands", "lessons", "tuning", "campaign", "custom", "run", "recognition", "bugs")
+                        "commands", "lessons", "play", "tuning", "campaign", "custom", "run", "recognition", "bugs")
                 .map(room -> "io.schism.harness." + room + "..")
                 .toList();
         List<ArchRule> rules = new ArrayList<>();

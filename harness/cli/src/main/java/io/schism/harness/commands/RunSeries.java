@@ -5,6 +5,7 @@ import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
+import io.schism.harness.commands.console.LivePage;
 import io.schism.harness.commands.console.ProgressLine;
 import io.schism.harness.commands.console.SafeWriter;
 import io.schism.harness.commands.console.Terminal;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -35,8 +37,9 @@ import java.util.function.Consumer;
  *
  * @param json whether to print one JSON object per run
  * @param maxRuns the maximum number of runs
+ * @param page the page that shows each run, if any
  */
-public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
+public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns, Optional<LivePage> page) {
     private static final int SEED_BOUND = 1_000_000;
     private static final String SEED = "--seed";
     private static final String REPEAT = "--repeat";
@@ -47,6 +50,11 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
         if (maxRuns < 1) {
             throw new UsageException(REPEAT + " (" + maxRuns + ") must be at least 1");
         }
+    }
+
+    /** Creates a series without a live page. */
+    public RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxRuns) {
+        this(out, err, json, maxRuns, Optional.empty());
     }
 
     /**
@@ -113,7 +121,13 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
             };
             try (Interrupts interrupts = Interrupts.handledBy(stop)) {
                 line.follow(test.progress(), configuration.timeLimit());
-                return test.execute();
+                page.ifPresent(live -> {
+                    err.println("watch at " + live.show(test));
+                    err.flush();
+                });
+                RunOutcome outcome = test.execute();
+                page.ifPresent(live -> live.conclude(outcome));
+                return outcome;
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.schism.harness.commands;
 
 import io.schism.harness.commands.console.HelpPosition;
+import io.schism.harness.commands.console.LivePage;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.provider.Placement;
@@ -10,6 +11,8 @@ import io.schism.harness.system.DatabaseProvider;
 import io.schism.results.report.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +41,9 @@ final class TestCommand extends Subcommand {
             description = "Run up to N times with different seeds; stop at the first invalid run.")
     private int repeat = 1;
 
+    @Option(names = "--live", description = "Print the URL of a page that shows the run as it happens.")
+    private boolean live;
+
     @Option(names = "--help-all", description = "Show all options, workloads, faults and settings.")
     private boolean helpAll;
 
@@ -53,8 +59,20 @@ final class TestCommand extends Subcommand {
         }
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
-        return new RunSeries(out(), err(), json, repeat)
-                .execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);
+        Optional<LivePage> page = live ? Optional.of(installedPage()) : Optional.empty();
+        RunSeries series = new RunSeries(out(), err(), json, repeat, page);
+        try {
+            return series.execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);
+        } finally {
+            page.ifPresent(LivePage::close);
+        }
+    }
+
+    private static LivePage installedPage() {
+        return ServiceLoader.load(LivePage.class)
+                .findFirst()
+                .orElseThrow(() -> new UsageException(
+                        "--live needs the module schism-learn, which is not installed; add it or omit --live"));
     }
 
     /** Returns the names of the systems that {@code --plugin} added. */

@@ -139,12 +139,19 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
         Map<String, String> scheme = Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light");
-        call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));
+        // Without a GPU, animations would take the CPU that a cluster needs.
+        Map<String, String> motion = Map.of("name", "prefers-reduced-motion", "value", "reduce");
+        call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme, motion)));
     }
 
     /** Opens a page and waits until it has drawn. */
     void open(Path page) {
-        String address = page.toAbsolutePath().toUri().toString();
+        open(page.toAbsolutePath().toUri());
+    }
+
+    /** Opens a page and waits until it has drawn. */
+    void open(URI page) {
+        String address = page.toString();
         call("Page.navigate", Map.of("url", address));
         until("location.href === '" + address + "' && document.readyState === 'complete'");
         settle();
@@ -164,6 +171,54 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                 throw new IllegalStateException("never true: " + expression);
             }
         }
+    }
+
+    /** Waits until an expression is truthy, and returns its value. Polls inside the page, which takes little CPU. */
+    JsonNode await(String expression) {
+        JsonNode value = evaluate("(async () => { for (;;) { const value = " + expression + "; if (value) return value;"
+                + " await new Promise(next => setTimeout(next, 50)); } })()");
+        if (value.isMissingNode()) {
+            throw new IllegalStateException("cannot be evaluated: " + expression);
+        }
+        return value;
+    }
+
+    /** Waits for an element, and clicks its center with the mouse. Clicks again if a layout shift made it miss. */
+    void clickOn(String selector) {
+        do {
+            JsonNode center = await("""
+                    (element => {
+                      if (!element || element.disabled) return null;
+                      element.scrollIntoView({block: 'nearest'});
+                      window.hit = false;
+                      element.addEventListener('click', () => window.hit = true);
+                      const box = element.getBoundingClientRect();
+                      return [box.x + box.width / 2, box.y + box.height / 2];
+                    })(document.querySelector('%s'))""".formatted(selector));
+            for (String type : List.of("mousePressed", "mouseReleased")) {
+                call(
+                        "Input.dispatchMouseEvent",
+                        Map.of(
+                                "type",
+                                type,
+                                "x",
+                                center.get(0),
+                                "y",
+                                center.get(1),
+                                "button",
+                                "left",
+                                "clickCount",
+                                1));
+            }
+        } while (!evaluate("window.hit").asBoolean());
+    }
+
+    /** Presses Enter on the element that has the keyboard focus. */
+    void pressEnter() {
+        call(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyDown", "key", "Enter", "text", "\r", "windowsVirtualKeyCode", 13));
+        call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "windowsVirtualKeyCode", 13));
     }
 
     /** Evaluates a JavaScript expression in the page. */

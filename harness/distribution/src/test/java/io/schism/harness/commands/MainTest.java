@@ -81,6 +81,7 @@ class MainTest {
                         "check",
                         "simulate",
                         "tune",
+                        "play",
                         "learn",
                         "doctor",
                         "nightly",

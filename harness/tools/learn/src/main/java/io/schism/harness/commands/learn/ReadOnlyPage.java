@@ -1,0 +1,36 @@
+package io.schism.harness.commands.learn;
+
+import io.schism.harness.commands.console.LivePage;
+import io.schism.harness.play.Stage;
+import io.schism.harness.run.RunOutcome;
+import io.schism.harness.run.TestRun;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/** The page of {@code schism test --live}: that of {@code schism play}, without its controls. */
+public final class ReadOnlyPage implements LivePage {
+    private @Nullable Stage stage;
+
+    @Override
+    public URI show(TestRun run) {
+        if (stage == null) {
+            stage = new Stage(Stage.Mode.WATCH, "en", 0);
+        }
+        stage.show(run);
+        return stage.address();
+    }
+
+    @Override
+    public void conclude(RunOutcome outcome) {
+        if (stage != null) {
+            stage.conclude(outcome);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (stage != null) {
+            stage.close();
+        }
+    }
+}
