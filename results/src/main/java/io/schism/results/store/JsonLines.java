@@ -3,12 +3,10 @@ package io.schism.results.store;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.Closeable;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,10 +58,11 @@ public final class JsonLines implements Closeable {
         if (!Files.isRegularFile(file)) {
             return List.of();
         }
-        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
-            long start = Math.max(0, channel.size() - bytes);
-            BufferedReader reader = new BufferedReader(
-                    new InputStreamReader(Channels.newInputStream(channel.position(start)), StandardCharsets.UTF_8));
+        // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
+        try (FileInputStream in = new FileInputStream(file.toFile())) {
+            long start = Math.max(0, Files.size(file) - bytes);
+            in.skipNBytes(start);
+            BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             return reader.lines()
                     .skip(start == 0 ? 0 : 1)
                     .flatMap(line -> Json.read(line, type).stream())
@@ -88,9 +87,10 @@ public final class JsonLines implements Closeable {
     }
 
     private static boolean endsLine(Path file) throws IOException {
-        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
-            ByteBuffer last = ByteBuffer.allocate(1);
-            return channel.size() == 0 || (channel.position(channel.size() - 1).read(last) == 1 && last.get(0) == '\n');
+        try (FileInputStream in = new FileInputStream(file.toFile())) {
+            long size = Files.size(file);
+            in.skipNBytes(size - 1);
+            return size == 0 || in.read() == '\n';
         }
     }
 
