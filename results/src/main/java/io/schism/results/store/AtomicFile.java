@@ -17,6 +17,7 @@ public final class AtomicFile {
     /** Creates or replaces the file. */
     public static void write(Path file, String text) {
         Path temporary = file.resolveSibling("." + file.getFileName() + ".part");
+        boolean interrupted = Thread.interrupted(); // it would close the channel
         try {
             try (FileChannel channel = FileChannel.open(
                     temporary,
@@ -32,6 +33,10 @@ public final class AtomicFile {
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new RunStoreException("cannot write", file, e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

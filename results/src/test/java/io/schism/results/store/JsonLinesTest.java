@@ -2,8 +2,6 @@ package io.schism.results.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,11 +10,12 @@ class JsonLinesTest {
     record Line(int number) {}
 
     @Test
-    void readsAndAppendsOnInterruptedThread(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("lines.jsonl"), "{\"number\":1}\n{\"num");
+    void writesAppendsAndReadsOnInterruptedThread(@TempDir Path directory) {
+        Path file = directory.resolve("lines.jsonl");
 
         Thread.currentThread().interrupt();
         try {
+            AtomicFile.write(file, "{\"number\":1}\n{\"num");
             JsonLines.add(file, new Line(2));
 
             assertThat(JsonLines.read(file, Line.class)).containsExactly(new Line(1), new Line(2));
