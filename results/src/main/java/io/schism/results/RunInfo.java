@@ -1,5 +1,6 @@
 package io.schism.results;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.nemesis.schedule.Aliases;
 import java.time.Instant;
 import java.util.Collections;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param concurrency the number of client threads, or 0 if unknown; thread {@code i} uses node {@code i mod nodes}
  * @param seed the seed of all randomness in the run
  * @param started the wall-clock start time; the epoch if {@code run.json} lacks it
+ * @param origin the wall-clock time at which the run's clock was zero, which is when the cluster became ready; null
+ *     before that, and in runs stored by older releases
  * @param ended the end time, or null if the run is in progress or crashed
  * @param commandLine the command that repeats the run, split into arguments
  * @param configuration all settings as JSON values, in a stable order
@@ -32,6 +36,7 @@ public record RunInfo(
         int concurrency,
         long seed,
         Instant started,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant origin,
         @Nullable Instant ended,
         List<String> commandLine,
         Map<String, @Nullable Object> configuration,
@@ -46,6 +51,34 @@ public record RunInfo(
         commandLine = Aliases.commandLine(commandLine);
         configuration = Collections.unmodifiableMap(withCurrentNames(system, configuration));
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+    }
+
+    /** Creates the parameters of a run whose clock has not started. */
+    public RunInfo(
+            String workload,
+            String system,
+            String environment,
+            List<String> nodes,
+            int concurrency,
+            long seed,
+            Instant started,
+            @Nullable Instant ended,
+            List<String> commandLine,
+            Map<String, @Nullable Object> configuration,
+            Map<String, String> versions) {
+        this(
+                workload,
+                system,
+                environment,
+                nodes,
+                concurrency,
+                seed,
+                started,
+                null,
+                ended,
+                commandLine,
+                configuration,
+                versions);
     }
 
     /** Replaces option names and values that an earlier Schism release stored with their current spellings. */
@@ -80,10 +113,38 @@ public record RunInfo(
                 concurrency,
                 seed,
                 started,
+                origin,
                 end,
                 commandLine,
                 configuration,
                 versions);
+    }
+
+    /** Returns a copy with the given wall-clock origin. */
+    public RunInfo withOrigin(Instant zero) {
+        return new RunInfo(
+                workload,
+                system,
+                environment,
+                nodes,
+                concurrency,
+                seed,
+                started,
+                zero,
+                ended,
+                commandLine,
+                configuration,
+                versions);
+    }
+
+    /** Returns the name and, if known, the version of the system under test: {@code Apache Ratis 3.3.0}. */
+    public String software() {
+        return (versions.getOrDefault("software", system) + " " + versions.getOrDefault("version", "")).strip();
+    }
+
+    /** Returns the settings passed with {@code --set} as sorted {@code NAME=VALUE} pairs, separated by commas. */
+    public String describeSettings() {
+        return settings().entrySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
     }
 
     /** Returns the settings passed with {@code --set}. */

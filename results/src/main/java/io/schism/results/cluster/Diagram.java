@@ -44,12 +44,17 @@ public record Diagram(
         messages = List.copyOf(messages);
     }
 
-    /** A node with its roles, its periods of downtime and its periods of clock skew. */
-    public record Node(String name, List<Span> roles, List<Gap> gaps, List<Gap> clocks) {
+    /**
+     * A node and what happened to it.
+     *
+     * @param gaps the periods in which it was down
+     * @param faults the faults that neither took it down nor partitioned it
+     */
+    public record Node(String name, List<Span> roles, List<Gap> gaps, List<Gap> faults) {
         public Node {
             roles = List.copyOf(roles);
             gaps = List.copyOf(gaps);
-            clocks = List.copyOf(clocks);
+            faults = List.copyOf(faults);
         }
     }
 
@@ -63,7 +68,7 @@ public record Diagram(
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     public record Span(long since, long from, long to, Role role, long term) {}
 
-    /** A labelled period in which a node was down or its clock was skewed. */
+    /** A labelled period in which a node was down or under another fault. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     public record Gap(long from, long to, String label) {}
 

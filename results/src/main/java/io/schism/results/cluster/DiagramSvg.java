@@ -5,12 +5,14 @@ import io.schism.results.cluster.Diagram.Call;
 import io.schism.results.cluster.Diagram.Gap;
 import io.schism.results.cluster.Diagram.Node;
 import io.schism.results.cluster.Diagram.Part;
-import io.schism.results.cluster.Diagram.Partition;
 import io.schism.results.cluster.Diagram.Span;
 import io.schism.results.page.Page;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Renders part of a {@link Diagram} as a static SVG for documents and issues: leaders, faults and the calls of the
@@ -77,20 +79,23 @@ final class DiagramSvg {
         List<Call> calls = diagram.calls().stream()
                 .filter(call -> call.part() != Part.NONE && call.node().equals(node.name()))
                 .toList();
-        int line = top + ROW + calls.size() * ROW;
-        for (Partition partition : diagram.partitions()) {
-            if (partition.nodes().contains(node.name())
-                    && partition.nodes().size() < diagram.nodes().size()) {
-                drawFault("partition", partition.from(), partition.to(), partition.label(), top, line - top);
-            }
+        List<Gap> faults = Stream.of(
+                        node.gaps().stream(),
+                        node.faults().stream(),
+                        diagram.partitions().stream()
+                                .filter(partition -> partition.nodes().contains(node.name()))
+                                .map(partition -> new Gap(partition.from(), partition.to(), partition.label())))
+                .flatMap(Function.identity())
+                .filter(fault -> isVisible(fault.from(), fault.to()))
+                .sorted(Comparator.comparingLong(Gap::from))
+                .toList();
+        int line = top + (Math.max(1, faults.size()) + calls.size()) * ROW;
+        for (int i = 0; i < faults.size(); i++) {
+            Gap fault = faults.get(i);
+            bar("fault", fault.from(), fault.to(), top + i * ROW + 2, ROW - 3);
+            addLabel("time", x(fault.from()), x(fault.from()), top + i * ROW + 13, fault.label());
         }
-        for (Gap gap : node.gaps()) {
-            drawFault("gap", gap.from(), gap.to(), gap.label(), top, line - top);
-        }
-        for (Gap clock : node.clocks()) {
-            drawFault("gap", clock.from(), clock.to(), clock.label(), top, line - top);
-        }
-        int row = top + ROW;
+        int row = line - calls.size() * ROW;
         for (Call call : calls) {
             call(call, row);
             row += ROW;
@@ -104,13 +109,6 @@ final class DiagramSvg {
             }
         }
         return line + ROW;
-    }
-
-    private void drawFault(String kind, long begin, long end, String text, int y, int height) {
-        if (isVisible(begin, end)) {
-            bar(kind, begin, end, y, height);
-            addLabel("time", x(begin), x(begin), y + 13, text);
-        }
     }
 
     private void call(Call call, int y) {

@@ -2,6 +2,7 @@ package io.schism.results.cluster;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,19 +56,18 @@ public final class RunDiagram {
                         .map(node -> new Diagram.Node(
                                 node,
                                 focus.spans(roles.of(node)),
-                                gaps(end, fault -> fault.down().contains(node), FaultWindow::name),
+                                gaps(end, fault -> fault.down().contains(node), fault -> label(fault, fault.name())),
                                 gaps(
                                         end,
-                                        fault -> fault.fault().equals("clock")
-                                                && fault.targets().contains(node),
-                                        fault -> clock(fault, node))))
+                                        fault -> affectsOtherwise(fault, node),
+                                        fault -> label(fault, describe(fault, node)))))
                         .toList(),
                 focus.faults().stream()
                         .filter(fault -> fault.begun() != null && !fault.cut().isEmpty())
                         .map(fault -> new Partition(
                                 CauseContext.begun(fault),
                                 healed(fault, end),
-                                fault.name(),
+                                label(fault, fault.name()),
                                 fault.targets(),
                                 fault.cut()))
                         .toList(),
@@ -90,6 +91,15 @@ public final class RunDiagram {
      */
     public static RunDiagram of(RunRecord run, long end) {
         return new RunDiagram(run, end);
+    }
+
+    /** Returns the time of the violation that the diagram draws, or else of the first one, in nanoseconds. */
+    public static OptionalLong violationTime(RunRecord run) {
+        return Violation.of(run)
+                .map(drawn -> OptionalLong.of(Violation.end(drawn.offending())))
+                .orElseGet(() -> run.result() == null
+                        ? OptionalLong.empty()
+                        : run.result().firstViolationTime());
     }
 
     /** Returns whether there is nothing to draw, because no call can be attributed to a node. */
@@ -198,9 +208,28 @@ public final class RunDiagram {
                 .toList();
     }
 
-    /** Describes the node's measured clock skew. */
-    private static String clock(FaultWindow fault, String node) {
-        if (!(fault.measures().get(node) instanceof Long nanos)) {
+    /**
+     * Returns whether a fault belongs in a node's row, other than as downtime or a partition. A fault that targets no
+     * node with a row, such as adding a member, belongs in every row.
+     */
+    private boolean affectsOtherwise(FaultWindow fault, String node) {
+        if (fault.down().contains(node)) {
+            return false;
+        }
+        return fault.targets().contains(node)
+                ? fault.cut().isEmpty()
+                : run.info().nodes().stream()
+                        .noneMatch(other ->
+                                fault.targets().contains(other) || fault.down().contains(other));
+    }
+
+    private static String label(FaultWindow fault, String description) {
+        return description + (fault.verified() ? "" : " (not verified)");
+    }
+
+    /** Describes a fault, and a clock fault by the node's measured skew. */
+    private static String describe(FaultWindow fault, String node) {
+        if (!fault.fault().equals("clock") || !(fault.measures().get(node) instanceof Long nanos) || nanos == 0) {
             return fault.name();
         }
         return (fault.variant().equals("monotonic-drift") ? "monotonic clock " : "clock ")
@@ -217,8 +246,10 @@ public final class RunDiagram {
         for (RecordedCall call : RecordedCall.of(run.history())) {
             Operation invocation = call.invocation();
             String node = run.info().nodeOf(invocation.process());
-            if (invocation.time() >= 0 && !node.isEmpty() && call.attempted()) {
-                Optional<RecordedCall> evidence = evidence(invocation.index());
+            Optional<RecordedCall> evidence = evidence(invocation.index());
+            // A watch poll completes even if its node is down, so it would make the node look available.
+            boolean relevant = evidence.isPresent() || call.kind() != OperationKind.BOOKKEEPING;
+            if (invocation.time() >= 0 && !node.isEmpty() && call.attempted() && relevant) {
                 calls.add(new Call(
                         node,
                         invocation.time(),

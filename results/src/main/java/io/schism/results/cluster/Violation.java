@@ -4,7 +4,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.RunRecord;
 import io.schism.results.metrics.RecordedCall;
 import io.schism.results.timeline.EvidenceCalls;
@@ -59,45 +58,12 @@ record Violation(
                             : Optional.of(new Violation(
                                     evidence.title(),
                                     calls,
-                                    offending(calls, evidence.details()),
+                                    EvidenceCalls.offending(calls, evidence.details()),
                                     evidence.details())));
         }
         result.parts().forEach(part -> add(part, run, all));
         if (all.size() == before) {
             all.add(Optional.empty());
-        }
-    }
-
-    /**
-     * Returns the offending call: the one that the checker identifies by history index or revision, or else the last
-     * successful call.
-     */
-    private static RecordedCall offending(List<RecordedCall> calls, Map<String, @Nullable Object> details) {
-        for (RecordedCall call : calls) {
-            if (call.completion() != null) {
-                boolean failing = details.get("failing") instanceof Number line
-                        && line.longValue() == call.completion().index();
-                boolean revision = details.get("revision") instanceof Number at
-                        && revision(call) == at.longValue()
-                        && reads(call.invocation());
-                if (failing || revision) {
-                    return call;
-                }
-            }
-        }
-        // A failed call has no effect, so it cannot be the offending one.
-        return calls.stream()
-                .filter(call -> call.outcome() == Operation.Type.OK)
-                .max(Comparator.comparingLong(Violation::end))
-                .orElse(calls.get(calls.size() - 1));
-    }
-
-    private static boolean reads(Operation invocation) {
-        try {
-            return !invocation.f().equals("changes")
-                    && StoreRequest.of(invocation.f(), invocation.value()).readOnly();
-        } catch (IllegalArgumentException other) {
-            return false; // not a store request
         }
     }
 
@@ -147,16 +113,8 @@ record Violation(
                         && Violation.end(call) <= offending.invocation().time())
                 .filter(call -> Set.of("add", "write", "cas", "put", "delete", "txn")
                         .contains(call.invocation().f()))
-                .filter(call -> revision(call) == 0 || revision(call) > revision(offending))
+                .filter(call -> EvidenceCalls.revision(call) == 0
+                        || EvidenceCalls.revision(call) > EvidenceCalls.revision(offending))
                 .max(Comparator.comparingLong(Violation::end));
-    }
-
-    /** Returns the revision in a call's response, or 0 if there is none. */
-    private static long revision(RecordedCall call) {
-        return call.completion() != null
-                        && call.completion().value() instanceof Map<?, ?> response
-                        && response.get("at") instanceof Number at
-                ? at.longValue()
-                : 0;
     }
 }

@@ -40,7 +40,17 @@ public final class Page {
      */
     public static String withCharts(
             String title, String template, Object model, Map<String, ? extends @Nullable Object> data) {
-        return withData(title, template, model, data, "cluster.js", "timeline.js", "charts.js", "resources.js");
+        return withData(
+                title,
+                template,
+                model,
+                data,
+                "cluster.js",
+                "timeline.js",
+                "charts.js",
+                "resources.js",
+                "logs.js",
+                "issue.js");
     }
 
     /** Renders a page with trend charts. The parameters are those of {@link #withCharts}. */

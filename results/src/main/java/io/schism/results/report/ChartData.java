@@ -115,6 +115,7 @@ final class ChartData {
         object.put("family", window.fault());
         object.put("name", window.name());
         object.put("start", window.begun());
+        object.put("injectionMs", window.injectionMillis());
         Long healed = window.healed();
         object.put("stop", healed == null ? -1 : healed);
         object.put("verified", window.verified());

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,9 @@ record EvidenceSection(
     private static final int MAX_LISTED_INDICES = 12;
     private static final int MAX_STATES = 4;
 
+    /** The number of lanes that surrounding operations may add. A workload may have hundreds of clients. */
+    private static final int MAX_SURROUNDING_LANES = 20;
+
     /** Returns whether the checker reported other details. */
     boolean hasDetails() {
         return details.object();
@@ -105,16 +110,22 @@ record EvidenceSection(
         Map<Long, String> names = names(evidence);
         List<RecordedCall> core = EvidenceCalls.core(calls, names.keySet());
         Set<Long> marked = EvidenceCalls.indices(core);
+        long offending = core.isEmpty()
+                ? -1
+                : EvidenceCalls.offending(core, evidence.details()).invocation().index();
         String timeline = put(
                 "evidence-" + number,
-                Timeline.of(drawn, failing(evidence), names, orders, context.faults(), context.info()),
+                Timeline.of(drawn, Set.of(), names, orders, context.faults(), context.info()),
+                offending,
                 drawings);
-        List<RecordedCall> around = EvidenceCalls.around(core, context.history(), context.maxSurroundingCalls());
+        Optional<String> key = keyInValues(evidence, core);
+        List<RecordedCall> around = surroundings(core, key, context);
         boolean more = around.size() > drawn.size();
         String surroundings = more
                 ? put(
                         "around-" + number,
                         Timeline.of(around, marked, names, orders.withoutPaths(), context.faults(), context.info()),
+                        offending,
                         drawings)
                 : "";
         String svg = evidence.drawing();
@@ -134,14 +145,30 @@ record EvidenceSection(
                 drawn.stream().map(Tables.Call::of).toList(),
                 drawn.size() < calls.size() ? Formats.count(calls.size() - drawn.size(), "more operation") : "",
                 surroundings,
-                surroundingsCaption(core, around),
+                surroundingsCaption(core, key, around),
                 indices(calls),
                 evidence.completedAt().orElse(-1));
     }
 
-    /** Returns the index of the offending operation, if the checker identifies one. */
-    private static Set<Long> failing(Evidence evidence) {
-        return evidence.details().get("failing") instanceof Long index ? Set.of(index) : Set.of();
+    /** Returns the key of the violation if the operations have no key of their own, as in the store workload. */
+    private static Optional<String> keyInValues(Evidence evidence, List<RecordedCall> calls) {
+        return evidence.details().get("key") instanceof String key
+                        && calls.stream().allMatch(call -> call.invocation().key() == null)
+                ? Optional.of(key)
+                : Optional.empty();
+    }
+
+    /** Returns as many surrounding calls as fit in a readable number of lanes. */
+    private static List<RecordedCall> surroundings(List<RecordedCall> core, Optional<String> key, Context context) {
+        RunInfo info = context.info();
+        for (int limit = context.maxSurroundingCalls(); ; limit = limit * 2 / 3) {
+            List<RecordedCall> around = key.isPresent()
+                    ? EvidenceCalls.aroundKey(core, key.get(), context.history(), limit)
+                    : EvidenceCalls.around(core, context.history(), limit);
+            if (info == null || Timeline.lanes(around, info) <= core.size() + MAX_SURROUNDING_LANES) {
+                return around;
+            }
+        }
     }
 
     /** Returns the names (T1, T2, …) that the explanation uses for the transactions of a cycle. */
@@ -151,11 +178,11 @@ record EvidenceSection(
         return names;
     }
 
-    private static String put(String id, Timeline timeline, Map<String, Object> drawings) {
+    private static String put(String id, Timeline timeline, long offending, Map<String, Object> drawings) {
         if (timeline.empty()) {
             return "";
         }
-        drawings.put(id, timeline.json());
+        drawings.put(id, timeline.json(offending));
         return id;
     }
 
@@ -215,9 +242,11 @@ record EvidenceSection(
                         : "");
     }
 
-    private static String surroundingsCaption(List<RecordedCall> calls, List<RecordedCall> around) {
-        String keys = calls.stream()
-                .map(call -> call.invocation().key())
+    private static String surroundingsCaption(
+            List<RecordedCall> calls, Optional<String> named, List<RecordedCall> around) {
+        String keys = Stream.concat(
+                        named.stream(),
+                        calls.stream().map(call -> call.invocation().key()))
                 .filter(key -> key != null)
                 .map(OperationText::value)
                 .distinct()

@@ -3,30 +3,45 @@ package io.schism.results.report;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Focus;
 import io.schism.results.cluster.RunDiagram;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.logs.MergedLog;
+import io.schism.results.logs.MergedLog.Moment;
 import io.schism.results.metrics.AvailabilityMetrics;
 import io.schism.results.metrics.NodeRecovery;
 import io.schism.results.metrics.RunMetrics;
 import io.schism.results.page.Page;
+import io.schism.results.store.RunDirectory;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Renders {@code report.html}, a self-contained page about one run. */
 public final class Report {
     private static final int MAX_SURROUNDING_CALLS = 80;
+    private static final long MAX_BYTES = 4_900_000;
+    private static final int MAX_LOG_BYTES = 2_000_000;
+    private static final int LOG_MARKUP_BYTES = 100_000;
+
+    /** The width of the log window around a fault, relative to that around the violation. */
+    private static final double SECONDARY_WEIGHT = 0.1;
+
     private static final DateTimeFormatter WALL_CLOCK = DateTimeFormatter.ofPattern(
                     "d MMMM yyyy HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -34,11 +49,54 @@ public final class Report {
     private Report() {}
 
     /**
-     * Renders the page, which stays under 5 MB however long the run was.
+     * Renders the page of a stored run, with its node logs and known bug. The page stays under 5 MB however long the run
+     * was.
+     */
+    public static String html(RunRecord run, RunDirectory directory, LogFormat logFormat) {
+        String path = directory.path().toString();
+        Optional<BugLabel> bug = directory.readBugLabel();
+        String html = html(run, path, bug, logs(run, directory, logFormat, MAX_LOG_BYTES));
+        if (bytes(html) <= MAX_BYTES) {
+            return html;
+        }
+        long room = MAX_BYTES - LOG_MARKUP_BYTES - bytes(html(run, path, bug, MergedLog.EMPTY));
+        return html(run, path, bug, logs(run, directory, logFormat, room));
+    }
+
+    /**
+     * Renders the page without node logs.
      *
      * @param directory the run directory, as the user typed it
      */
     public static String html(RunRecord run, String directory) {
+        return html(run, directory, Optional.empty(), MergedLog.EMPTY);
+    }
+
+    private static int bytes(String html) {
+        return html.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Reads the log lines around the violations, the faults and the end of the run, in this order of priority. */
+    private static MergedLog logs(RunRecord run, RunDirectory directory, LogFormat format, long maxBytes) {
+        Instant origin = run.info().origin();
+        if (origin == null) {
+            return MergedLog.EMPTY;
+        }
+        List<Moment> moments = new ArrayList<>();
+        OptionalLong violation = RunDiagram.violationTime(run);
+        moments.add(new Moment(violation.orElse(end(run)), 1));
+        if (run.result() != null) {
+            run.result().firstViolationTime().ifPresent(first -> moments.add(new Moment(first, SECONDARY_WEIGHT)));
+        }
+        moments.add(new Moment(end(run), SECONDARY_WEIGHT));
+        Focus.of(run).faults().stream()
+                .flatMap(fault -> Stream.of(fault.begun(), fault.healed()))
+                .filter(Objects::nonNull)
+                .forEach(time -> moments.add(new Moment(time, SECONDARY_WEIGHT)));
+        return MergedLog.read(directory.path(), origin, format, moments, maxBytes);
+    }
+
+    private static String html(RunRecord run, String directory, Optional<BugLabel> label, MergedLog logs) {
         RunInfo info = run.info();
         RunMetrics metrics = run.activity().metrics();
         AvailabilityMetrics availability = AvailabilityMetrics.of(run);
@@ -48,11 +106,19 @@ public final class Report {
         EvidenceSections evidence = EvidenceSections.of(
                 run.result(), new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS));
         RunDiagram cluster = RunDiagram.of(run, end(run));
+        Headline headline = Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGap());
+        // The stored label does not apply if the history was checked again with another result.
+        Optional<BugLabel> bug = label.filter(unused -> headline.verdict().equals(Verdict.INVALID.id()));
+        String heading = heading(info, headline, evidence);
         Model model = new Model(
-                Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGap()),
+                headline,
                 cluster,
-                info.workload() + " on " + info.system(),
+                heading,
                 subheading(info),
+                bug.orElse(null),
+                IssueText.of(run, heading, bug, cluster),
+                logs,
+                info.origin() == null,
                 RunDescription.of(run, metrics),
                 evidence,
                 !charts.empty(),
@@ -79,7 +145,15 @@ public final class Report {
                 CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()));
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("timelines", evidence.drawings());
-        data.put("axis", Map.of("end", end(run), "marks", evidence.violationTimes()));
+        data.put(
+                "axis",
+                Map.of(
+                        "end",
+                        end(run),
+                        "marks",
+                        evidence.violationTimes(),
+                        "violation",
+                        RunDiagram.violationTime(run).orElse(-1)));
         data.put("cluster", cluster.empty() ? null : cluster.json());
         data.put(
                 "charts",
@@ -90,6 +164,8 @@ public final class Report {
                                         .toList(),
                                 focus.omitted()));
         data.put("resources", ResourceSection.json(run.resources()));
+        data.put("logs", logs.empty() ? null : logs.json());
+        data.put("origin", info.origin() == null ? null : info.origin().toEpochMilli());
         String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
         return Page.withCharts(title, "report", model, data);
     }
@@ -114,13 +190,18 @@ public final class Report {
         return result != null && result.verdict() == Verdict.UNKNOWN ? " --budget 10m" : "";
     }
 
+    /** Names the anomaly and the system, or else the workload and the system. */
+    private static String heading(RunInfo info, Headline headline, EvidenceSections evidence) {
+        return headline.verdict().equals(Verdict.INVALID.id()) && evidence.any()
+                ? evidence.sections().get(0).title() + " in " + info.software()
+                : info.workload() + " on " + info.software();
+    }
+
     private static String subheading(RunInfo info) {
-        String settings = info.configuration().get("set") instanceof Map<?, ?> set && !set.isEmpty()
-                ? ", with "
-                        + set.entrySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "))
-                : "";
-        return WALL_CLOCK.format(info.started()) + ", environment " + info.environment() + ", seed " + info.seed()
-                + settings + (info.ended() == null ? ", unfinished" : "");
+        return "Workload " + info.workload() + ", " + Formats.count(info.nodes().size(), "node")
+                + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
+                + ", environment " + info.environment() + ", seed " + info.seed() + ", "
+                + WALL_CLOCK.format(info.started()) + (info.ended() == null ? ", unfinished" : "");
     }
 
     /** The model for {@code report.mustache}. */
@@ -129,6 +210,10 @@ public final class Report {
             RunDiagram cluster,
             String heading,
             String subheading,
+            @Nullable BugLabel bug,
+            String issue,
+            MergedLog logs,
+            boolean lacksOrigin,
             List<String> summary,
             EvidenceSections evidence,
             boolean charts,

@@ -12,6 +12,7 @@ import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -126,13 +127,15 @@ final class Tables {
         }
     }
 
-    /** One fault. */
+    /** One fault. {@code startedAt} and {@code healedAt} are in nanoseconds, or empty. */
     record Fault(
             long id,
             String name,
             String planned,
             String started,
+            String startedAt,
             String healed,
+            String healedAt,
             String duration,
             String injection,
             String readDowntime,
@@ -154,7 +157,9 @@ final class Tables {
                     fault.name().isEmpty() ? (fault.fault() + " " + fault.variant()).strip() : fault.name(),
                     moment(fault.planned()),
                     moment(begun),
+                    Objects.toString(begun, ""),
                     begun != null && healed == null ? "never" : moment(healed),
+                    Objects.toString(healed, ""),
                     begun == null || healed == null ? NONE : Formats.duration(healed - begun),
                     Formats.millis(fault.injectionMillis()),
                     downtime.map(each -> Formats.millis(each.readDowntime())).orElse(NONE),
@@ -163,7 +168,7 @@ final class Tables {
                     healed == null || fault.targets().isEmpty() || !serving.observable(fault)
                             ? NONE
                             : formatRecovery(serving.recoveryNanos(fault)),
-                    begun == null ? "unknown" : fault.verified() ? "valid" : "invalid",
+                    begun != null && fault.verified() ? "fault" : "unknown",
                     begun == null ? "not injected" : fault.verified() ? "✓ verified" : "✗ not verified",
                     fault.evidence(),
                     fault.problem());

@@ -2,6 +2,7 @@ package io.schism.results.timeline;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.metrics.RecordedCall;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,48 @@ public final class EvidenceCalls {
         return core.isEmpty() ? calls : core;
     }
 
+    /**
+     * Returns the offending call: the one that the checker identifies by history index or revision, or else the last
+     * successful call. The list must not be empty.
+     */
+    public static RecordedCall offending(List<RecordedCall> calls, Map<String, @Nullable Object> details) {
+        for (RecordedCall call : calls) {
+            if (call.completion() != null) {
+                boolean failing = details.get("failing") instanceof Number line
+                        && line.longValue() == call.completion().index();
+                boolean revision = details.get("revision") instanceof Number at
+                        && revision(call) == at.longValue()
+                        && reads(call.invocation());
+                if (failing || revision) {
+                    return call;
+                }
+            }
+        }
+        // A failed call has no effect, so it cannot be the offending one.
+        return calls.stream()
+                .filter(call -> call.outcome() == Operation.Type.OK)
+                .max(Comparator.comparingLong(EvidenceCalls::endTime))
+                .orElse(calls.get(calls.size() - 1));
+    }
+
+    private static boolean reads(Operation invocation) {
+        try {
+            return !invocation.f().equals("changes")
+                    && StoreRequest.of(invocation.f(), invocation.value()).readOnly();
+        } catch (IllegalArgumentException other) {
+            return false; // not a store request
+        }
+    }
+
+    /** Returns the revision in a call's response, or 0 if there is none. */
+    public static long revision(RecordedCall call) {
+        return call.completion() != null
+                        && call.completion().value() instanceof Map<?, ?> response
+                        && response.get("at") instanceof Number at
+                ? at.longValue()
+                : 0;
+    }
+
     /** Returns the indices of the invocations and completions of these calls. */
     public static Set<Long> indices(List<RecordedCall> calls) {
         Set<Long> indices = new HashSet<>();
@@ -86,10 +130,31 @@ public final class EvidenceCalls {
      * calls take priority, then the calls closest to the evidence's last event.
      */
     public static List<RecordedCall> around(List<RecordedCall> evidence, History history, int limit) {
+        return around(evidence, history, limit, call -> true);
+    }
+
+    /**
+     * Like {@link #around}, for a workload whose requests name their keys in their values, such as {@code store}.
+     * Considers only the calls whose request names the given key.
+     */
+    public static List<RecordedCall> aroundKey(List<RecordedCall> evidence, String key, History history, int limit) {
+        return around(evidence, history, limit, call -> names(call.invocation().value(), key));
+    }
+
+    private static boolean names(@Nullable Object value, String key) {
+        Collection<?> parts =
+                value instanceof Map<?, ?> map ? map.values() : value instanceof List<?> list ? list : List.of();
+        return key.equals(value) || parts.stream().anyMatch(part -> names(part, key));
+    }
+
+    private static List<RecordedCall> around(
+            List<RecordedCall> evidence, History history, int limit, Predicate<RecordedCall> related) {
         if (evidence.isEmpty()) {
             return List.of();
         }
         Set<Long> marked = indices(evidence);
+        Map<Long, RecordedCall> own = new HashMap<>();
+        evidence.forEach(call -> own.put(call.invocation().index(), call));
         Set<String> keys = evidence.stream().map(EvidenceCalls::key).collect(Collectors.toSet());
         long centre = evidence.stream().mapToLong(EvidenceCalls::end).max().orElseThrow();
         List<RecordedCall> candidates = new ArrayList<>();
@@ -101,8 +166,11 @@ public final class EvidenceCalls {
         long margin = Math.max(MIN_MARGIN_NANOS, (last - first) / 2);
         for (RecordedCall call : RecordedCall.of(history)) {
             boolean near = endTime(call) >= first - margin && call.invocation().time() <= last + margin;
-            if (near && keys.contains(key(call))) {
-                candidates.add(call);
+            if (near
+                    && keys.contains(key(call))
+                    && (marked.contains(call.invocation().index()) || related.test(call))) {
+                // The evidence's copy of a call has a long response reduced to the relevant part.
+                candidates.add(own.getOrDefault(call.invocation().index(), call));
             }
         }
         candidates.sort(Comparator.comparing((RecordedCall call) ->

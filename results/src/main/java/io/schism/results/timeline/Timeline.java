@@ -71,8 +71,17 @@ public final class Timeline {
         return bars.isEmpty();
     }
 
-    /** Returns the data for {@code timeline.js}. */
-    public Map<String, @Nullable Object> json() {
+    /** Returns the number of lanes that these calls take. */
+    public static int lanes(List<RecordedCall> calls, RunInfo info) {
+        return new Lanes(calls, info).names().size();
+    }
+
+    /**
+     * Returns the data for {@code timeline.js}.
+     *
+     * @param offending the invocation index of the call to draw as the violation, or -1
+     */
+    public Map<String, @Nullable Object> json(long offending) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("lanes", lanes.names());
         object.put("timed", timed);
@@ -83,6 +92,7 @@ public final class Timeline {
             barOf.put(bars.get(i).call().invocation().index(), i);
         }
         object.put("orders", orders.json(barOf));
+        object.put("offending", barOf.getOrDefault(offending, -1));
         return object;
     }
 

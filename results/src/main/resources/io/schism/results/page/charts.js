@@ -3,7 +3,7 @@
   "use strict";
   const data = page.data.charts;
   const ROW = 15;
-  const OUTCOME_LABELS = { ok: "ok", precondition: "precondition failed", unavailable: "unavailable", info: "indeterminate" };
+  const OUTCOME_LABELS = page.OUTCOMES;
   const OUTCOMES = Object.keys(OUTCOME_LABELS);
   const GLYPHS = { ok: "h0", precondition: "m-3,0a3,3 0 1 0 6,0a3,3 0 1 0 -6,0", unavailable: "m-3,-3l6,6m0,-6l-6,6", info: "m0,-4l4,7h-8z" };
 
@@ -28,7 +28,7 @@
       const description = fault.name + "\n" + page.formatTime(fault.start) + " to " + (fault.stop < 0 ? "the end, never healed" : page.formatTime(fault.stop))
         + "\n" + (fault.verified ? fault.evidence : "not verified");
       plot.append("rect").attr("class", "fault-band").attr("x", from).attr("y", top).attr("width", Math.max(1, to - from)).attr("height", plotHeight);
-      plot.append("rect").attr("class", "fault-bar" + (fault.verified ? "" : " unverified")).attr("x", from)
+      plot.append("rect").attr("class", "fault-bar" + (fault.verified ? "" : " unverified")).attr("data-time", fault.start).attr("x", from)
         .attr("y", 4 + families.indexOf(fault.family) * ROW + 2).attr("width", Math.max(2, to - from)).attr("height", ROW - 4)
         .on("pointermove", event => page.show(description, event.clientX, event.clientY)).on("pointerleave", page.hide);
     });

@@ -6,18 +6,43 @@
  */
 function clusterTimeline(data) {
   "use strict";
-  const STRIP = 14, MARKED = 18, CALLS = 26, MIN_CALL_HEIGHT = 3, SLICE = 4, MAX_LABEL_CHARS = 48, ROLE = 10, TERM = 14, GAP = 16, CHAR_WIDTH = 6.4, MESSAGE_SPACING = 6;
+  const STRIP = 16, MARKED = 18, CALLS = 26, MAX_CALL_ROWS = 8, SLICE = 4, MAX_LABEL_WIDTH = 420, MAX_ROWS = 10, MAX_TAB_STOPS = 60, ROLE = 10, TERM = 14, GAP = 16, CHAR_WIDTH = 6.4, MESSAGE_SPACING = 6;
   const [NONE, EVIDENCE, OFFENDING] = [0, 1, 2];
 
-  /** Packs intervals into rows without overlap, sharing a row if none is free. Returns the number of rows. */
-  function pack(items, maxRows) {
+  /** Assigns each item the first row in which its interval is free. Returns the number of rows. */
+  function pack(items) {
     const ends = [];
     for (const item of items) {
       const free = ends.findIndex(end => end <= item.from);
-      item.row = free >= 0 ? free : ends.length < maxRows ? ends.length : d3.minIndex(ends);
-      ends[item.row] = Math.max(ends[item.row] || 0, item.to);
+      item.row = free >= 0 ? free : ends.length;
+      ends[item.row] = item.to;
     }
     return ends.length;
+  }
+
+  /**
+   * Places bars in rows, in the order given. A label goes inside its bar if it fits, and otherwise beside it. A bar loses
+   * its label only if all rows are taken. Returns the number of rows.
+   */
+  function placeLabelled(items, x, font) {
+    const [left, right] = x.range(), rows = [];
+    const freeRow = (from, to) => d3.range(MAX_ROWS).find(row => (rows[row] || []).every(taken => to <= taken[0] || from >= taken[1]));
+    for (const item of items) {
+      const to = Math.min(right, Math.max(x(item.to), Math.max(left, x(item.from)) + 3)), from = Math.min(to - 3, Math.max(left, x(item.from)));
+      const label = (item.part === OFFENDING ? "✗ " : "") + item.label, wanted = Math.min(MAX_LABEL_WIDTH, page.textWidth(label, font)) + 9;
+      const places = [["inner", to - from], ["after", right - to], ["before", from - left]];
+      const [side, room] = places.find(place => place[1] >= wanted) || d3.greatest(places, place => place[1]);
+      const width = side === "inner" ? room : Math.min(room, wanted);
+      let extent = [side === "before" ? from - width : from, (side === "after" ? to + width : to) + 1];
+      let row = freeRow(...extent), text = page.fit(label, width - 8, font);
+      if (row === undefined) {
+        [extent, text] = [[from, to], ""];
+        row = freeRow(from, to) ?? MAX_ROWS - 1;
+      }
+      (rows[row] ||= []).push(extent);
+      item.place = { from, to, row, side, text };
+    }
+    return rows.length;
   }
 
   /** The compact page data, decoded into objects once. */
@@ -26,8 +51,8 @@ function clusterTimeline(data) {
       name: node.name,
       roles: node.roles.map(([since, from, to, role, term]) => ({ since, from, to, role, term })),
       gaps: node.gaps.map(([from, to, label]) => ({ from, to, label })),
-      strips: node.clocks.map(([from, to, label]) => ({ from, to, label, kind: "clock" }))
-        .concat(data.partitions.filter(partition => partition.nodes[0] === node.name).map(partition => ({ ...partition, kind: "network" })))
+      faults: [...node.gaps, ...node.faults].map(([from, to, label]) => ({ from, to, label }))
+        .concat(data.partitions.filter(partition => partition.nodes.includes(node.name)).map(partition => ({ ...partition })))
         .sort((a, b) => a.from - b.from),
       calls: data.calls.filter(call => call[0] === i).map(([, from, to, outcome, label, part]) =>
         ({ from: from * 1e3, to: to < 0 ? data.end : to * 1e3, open: to < 0, outcome: data.outcomes[outcome], label, part })),
@@ -37,23 +62,38 @@ function clusterTimeline(data) {
     for (const span of leaders) {
       span.staleFrom = d3.min(leaders.filter(other => other.term > span.term), other => other.from);
     }
+    nodes.forEach(node => node.calls.forEach(call => { call.node = node; }));
+    return nodes;
+  }
+
+  /** Sets the vertical positions of the nodes' rows for the visible range, and returns the total height. */
+  function layOut(nodes, x, [first, last]) {
+    const visible = item => item.from <= last && item.to >= first;
     let top = 4;
     for (const node of nodes) {
-      node.calls.forEach(call => { call.node = node; });
-      node.marked = node.calls.filter(call => call.part !== NONE);
+      node.strips = node.faults.filter(visible);
+      node.marked = node.calls.filter(call => call.part !== NONE && visible(call)).sort((a, b) => b.part - a.part || a.from - b.from);
       node.top = top;
       node.strip = top + 2;
-      node.mark = node.strip + STRIP * pack(node.strips, 3);
-      node.call = node.mark + MARKED * Math.min(2, node.marked.length);
-      node.row = CALLS / Math.max(2, pack(node.calls, Math.floor(CALLS / MIN_CALL_HEIGHT)));
+      node.mark = node.strip + STRIP * placeLabelled(node.strips, x, "11px");
+      node.call = node.mark + MARKED * placeLabelled(node.marked, x, "bold 12px");
       node.line = node.call + CALLS + 4;
       top = node.bottom = node.line + ROLE + TERM + GAP;
     }
-    return { nodes, height: top };
+    return top;
   }
 
-  const addTooltip = (selection, label) => selection
-    .on("pointermove", (event, d) => page.show(label(d), event.clientX, event.clientY)).on("pointerleave", page.hide);
+  const addTooltip = page.addTooltip;
+
+  /** Draws a bar that placeLabelled has placed. Selecting it selects the given time. */
+  function drawLabelled(plot, item, className, y, height, description, time, focusable) {
+    const { from, to, side, text } = item.place;
+    const g = addTooltip(plot.append("g").attr("class", className), () => description).attr("data-time", time).attr("data-label", item.label)
+      .attr("role", "button").attr("aria-label", description).attr("tabindex", focusable ? 0 : null);
+    g.append("rect").attr("x", from).attr("y", y).attr("width", to - from).attr("height", height);
+    g.append("text").attr("x", side === "inner" ? from + 4 : side === "before" ? from - 4 : to + 4).attr("y", y + height - 3.5)
+      .attr("text-anchor", side === "before" ? "end" : "start").attr("class", side).text(text);
+  }
 
   const formatPeriod = item => page.formatTime(item.from) + " to " + (item.to >= data.end ? "the end" : page.formatTime(item.to));
 
@@ -81,21 +121,6 @@ function clusterTimeline(data) {
     }
   }
 
-  /** Draws a node's faults as bars, with labels truncated to fit. */
-  function drawStrips(plot, node, x, [first, last]) {
-    for (const strip of node.strips.filter(strip => strip.from < last && strip.to > first)) {
-      const from = Math.max(x(strip.from), x.range()[0]), to = Math.min(x(strip.to), x.range()[1]), y = node.strip + strip.row * STRIP;
-      const g = addTooltip(plot.append("g").attr("class", "strip " + strip.kind), () => strip.label + "\n" + formatPeriod(strip));
-      g.append("rect").attr("x", from).attr("y", y).attr("width", Math.max(2, to - from)).attr("height", STRIP - 2);
-      g.append("text").attr("x", from + 4).attr("y", y + STRIP - 5).text(fit(strip.label, to - from - 6));
-    }
-  }
-
-  function fit(text, availableWidth) {
-    const maxChars = Math.floor(availableWidth / CHAR_WIDTH);
-    return text.length <= maxChars ? text : maxChars < 4 ? "" : text.slice(0, maxChars - 1) + "…";
-  }
-
   function drawRoles(plot, node, x, [first, last]) {
     const y = node.line + ROLE / 2, [left, right] = x.range();
     const line = (className, from, to) => to > first && from < last && plot.append("line").attr("class", "role " + className)
@@ -113,7 +138,7 @@ function clusterTimeline(data) {
       }
       const changed = !before || before.term !== span.term || before.role === "leader" || span.role === "leader";
       const at = Math.max(left, x(span.from)), label = (span.role === "leader" ? "leader, term " : "term ") + span.term;
-      if (changed && span.to > first && span.from < last && at + 2 >= free && at < right - 20) {
+      if (changed && span.to > first && span.from < last && at + 2 >= free && at + label.length * CHAR_WIDTH < right) {
         const next = Math.min(right, x(span.to));
         if (span.role === "leader" || next - at > 24) {
           plot.append("text").attr("class", "term " + span.role).attr("x", at + 2).attr("y", y + ROLE / 2 + TERM - 3).text(label);
@@ -124,9 +149,8 @@ function clusterTimeline(data) {
     }
     for (const gap of node.gaps.filter(gap => gap.from < last && gap.to > first)) {
       const from = Math.max(left, x(gap.from)), to = Math.min(right, x(gap.to));
-      const g = addTooltip(plot.append("g").attr("class", "gap"), () => gap.label + "\n" + formatPeriod(gap));
+      const g = addTooltip(plot.append("g").attr("class", "gap"), () => gap.label + "\n" + formatPeriod(gap)).attr("data-time", gap.from);
       g.append("rect").attr("x", from).attr("y", y - ROLE / 2 - 1).attr("width", Math.max(2, to - from)).attr("height", ROLE + 2);
-      g.append("text").attr("x", from + 3).attr("y", y + 4).text(fit(gap.label, to - from - 4));
     }
   }
 
@@ -146,7 +170,10 @@ function clusterTimeline(data) {
   function drawCalls(plot, nodes, x, [first, last]) {
     const counts = nodes.map(node => slices(node, x, [first, last]));
     const maxCalls = d3.max(counts, slices => d3.sum(slices, slice => slice.all));
-    const detailedRanges = maxCalls > (x(last) - x(first)) / 3 ? [] : data.detailedRanges;
+    const visible = nodes.map(node => node.calls.filter(call => call.from < last && call.to > first));
+    // With many clients per node, single calls would overlap, however far the user zooms in.
+    const rows = maxCalls > (x(last) - x(first)) / 3 ? Infinity : d3.max(visible, pack);
+    const detailedRanges = rows > MAX_CALL_ROWS ? [] : data.detailedRanges, rowHeight = CALLS / Math.max(2, rows);
     const inside = item => detailedRanges.some(window => Math.max(item.from, first) >= window[0] && Math.min(item.to, last, data.end) <= window[1]);
     const counted = counts.flat().filter(slice => !inside(slice));
     const height = d3.scaleLinear([0, d3.max(counted, slice => slice.all) || 1], [0, CALLS]);
@@ -158,14 +185,14 @@ function clusterTimeline(data) {
     bars("ok", slice => slice.ok);
     bars("unavailable", slice => slice.ok + slice.unavailable);
     bars("info", slice => slice.all);
-    const calls = nodes.flatMap(node => node.calls).filter(call => call.from < last && call.to > first && inside(call));
-    addTooltip(plot.append("g").selectAll("rect").data(calls).join("rect").attr("class", call => "call " + call.outcome + (call.part ? " involved" : ""))
-      .attr("x", call => x(Math.max(call.from, first))).attr("y", call => call.node.call + call.row * call.node.row)
-      .attr("height", call => call.node.row - (call.node.row > 4 ? 1 : 0.5))
+    const calls = visible.flat().filter(inside);
+    addTooltip(plot.append("g").selectAll("rect").data(calls).join("rect").attr("class", call => "call " + call.outcome + ["", " involved", " involved offending"][call.part])
+      .attr("x", call => x(Math.max(call.from, first))).attr("y", call => call.node.call + call.row * rowHeight)
+      .attr("height", rowHeight - 1).attr("data-time", call => call.open ? call.from : call.to).attr("data-label", call => call.label)
       .attr("width", call => Math.max(1.5, x(Math.min(call.to, last)) - x(Math.max(call.from, first)))), describe);
   }
 
-  const describe = call => call.label + "\n" + { ok: "ok", precondition: "precondition failed", unavailable: "unavailable", info: "indeterminate" }[call.outcome]
+  const describe = call => call.label + "\n" + page.OUTCOMES[call.outcome]
     + ", client of " + call.node.name + "\n" + page.formatTime(call.from) + (call.open ? ", no response" : " to " + page.formatTime(call.to));
 
   /** Draws messages as arrows, thinned out per link to fit. Lost messages take priority. */
@@ -194,37 +221,10 @@ function clusterTimeline(data) {
         + (message.lost ? ", lost: " + message.lost : " to " + page.formatTime(message.arrived)) + "\n" + message.body);
   }
 
-  /** Draws the calls of the violation, labelled where there is room. The offending call takes priority. */
-  function drawViolation(plot, node, x, [first, last]) {
-    const [left, right] = x.range(), rows = [[], []];
-    const free = (row, from, to) => rows[row].every(occupied => to <= occupied.from || from >= occupied.to);
-    const calls = node.marked.filter(call => call.from < last && call.to > first).sort((a, b) => b.part - a.part || a.from - b.from);
-    for (const call of calls) {
-      const from = Math.max(left, x(call.from)), to = Math.max(from + 3, Math.min(right, x(call.to)));
-      const fullLabel = (call.part === OFFENDING ? "✗ " : "") + call.label, availableWidth = Math.max(to - from, from - left, right - to) - 10;
-      let label = fit(fullLabel, Math.min(MAX_LABEL_CHARS * CHAR_WIDTH, availableWidth));
-      const labelWidth = label.length * CHAR_WIDTH + 8, inner = to - from > labelWidth, before = !inner && to + labelWidth > right;
-      const begin = inner || !before ? from : from - labelWidth, end = (inner || before ? to : to + labelWidth) + 4;
-      let row = [0, 1].find(row => free(row, begin, end));
-      if (row === undefined) {
-        label = "";
-        row = free(0, from, to) ? 0 : 1;
-      }
-      rows[row].push(label ? { from: begin, to: end } : { from, to });
-      const y = node.mark + row * MARKED;
-      const g = addTooltip(plot.append("g").attr("class", "violation-call" + (call.part === OFFENDING ? " offending" : "")), () => describe(call));
-      g.append("rect").attr("x", from).attr("y", y).attr("width", to - from).attr("height", MARKED - 3);
-      g.append("text").attr("x", inner ? from + 4 : before ? from - 4 : to + 4).attr("y", y + MARKED - 7)
-        .attr("text-anchor", before ? "end" : "start").attr("class", inner ? "inner" : null).text(label);
-      if (!label) {
-        g.lower(); // keep other labels visible
-      }
-    }
-  }
-
-  function draw(element, { nodes, height }, x, width) {
-    const domain = x.domain(), [left, right] = x.range(), clip = "cluster-plot";
-    const svg = d3.select(element).append("svg").attr("width", width).attr("height", height + 26).attr("role", "img")
+  function draw(element, nodes, x, width) {
+    const domain = x.domain(), [left, right] = x.range(), clip = "cluster-plot", height = layOut(nodes, x, domain);
+    const fewFaults = d3.sum(nodes, node => node.strips.length) <= MAX_TAB_STOPS;
+    const svg = d3.select(element).append("svg").attr("width", width).attr("height", height + 26).attr("role", "group")
       .attr("aria-label", "Cluster timeline: node roles, faults and client operations");
     svg.append("clipPath").attr("id", clip).append("rect").attr("x", left).attr("width", right - left).attr("height", height);
     svg.append("g").attr("class", "axis").attr("transform", "translate(0," + height + ")")
@@ -235,9 +235,12 @@ function clusterTimeline(data) {
     drawMessages(plot, nodes, x, domain);
     for (const node of nodes) {
       svg.append("text").attr("class", "node").attr("x", left - 10).attr("y", node.line + ROLE).attr("text-anchor", "end").text(node.name);
-      drawStrips(plot, node, x, domain);
+      node.strips.forEach(fault => drawLabelled(plot, fault, "strip", node.strip + fault.place.row * STRIP, STRIP - 2,
+        fault.label + "\n" + formatPeriod(fault), fault.from, fewFaults));
       drawRoles(plot, node, x, domain);
-      drawViolation(plot, node, x, domain);
+      // The offending call comes first, so draw in reverse to keep it on top.
+      [...node.marked].reverse().forEach(call => drawLabelled(plot, call, "violation-call " + (call.part === OFFENDING ? "offending" : call.outcome),
+        node.mark + call.place.row * MARKED, MARKED - 3, describe(call), call.open ? call.from : call.to, true));
     }
     return { svg, top: 0, bottom: height };
   }

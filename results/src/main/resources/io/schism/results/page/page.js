@@ -4,6 +4,8 @@ const page = (() => {
   const data = JSON.parse(document.getElementById("data").textContent);
   const tooltip = document.getElementById("tooltip");
 
+  const OUTCOMES = { ok: "ok", precondition: "precondition failed", unavailable: "unavailable", info: "indeterminate" };
+
   /** Shows the tooltip at a window position. Sets plain text, so a system's response is never parsed as HTML. */
   function show(text, x, y) {
     tooltip.textContent = text;
@@ -15,6 +17,35 @@ const page = (() => {
 
   function hide() {
     tooltip.hidden = true;
+  }
+
+  /** Gives the elements of a D3 selection a tooltip on hover and on keyboard focus. */
+  function addTooltip(selection, text) {
+    return selection.on("pointermove", (event, d) => show(text(d), event.clientX, event.clientY)).on("pointerleave blur", hide)
+      .on("focus", (event, d) => {
+        const box = event.currentTarget.getBoundingClientRect();
+        show(text(d), box.left, box.bottom - 10);
+      });
+  }
+
+  const pen = document.createElement("canvas").getContext("2d");
+
+  /** Returns the width in pixels of a label in a chart. The font is a CSS weight and size. */
+  function textWidth(text, font = "12px") {
+    pen.font = font + " system-ui, sans-serif";
+    return pen.measureText(text).width;
+  }
+
+  /** Truncates a label to a width in pixels. */
+  function fit(text, width, font) {
+    let length = Math.max(0, Math.min(text.length, Math.floor(width / 3)));
+    if (length === text.length && textWidth(text, font) <= width) {
+      return text;
+    }
+    for (let needed; length > 1 && (needed = textWidth(text.slice(0, length) + "…", font)) > width;) {
+      length = Math.min(length - 1, Math.floor(length * width / needed));
+    }
+    return length > 1 ? text.slice(0, length) + "…" : "";
   }
 
   /** Formats nanoseconds with three significant digits and a unit. */
@@ -59,9 +90,9 @@ const page = (() => {
    */
   const axis = (() => {
     const { end, marks } = data.axis || { end: 1, marks: [] };
-    const LEFT = 84, RIGHT = 18, MIN_RANGE = 1e6, MAX_RANGE = Math.max(end, MIN_RANGE);
-    const fullRange = [0, MAX_RANGE], changeListeners = [], cursorListeners = [];
-    let domain = fullRange, scheduled = false;
+    const LEFT = 92, NARROW_LEFT = 40, RIGHT = 18, MIN_RANGE = 1e6, MAX_RANGE = Math.max(end, MIN_RANGE);
+    const fullRange = [0, MAX_RANGE], changeListeners = [], cursorListeners = [], markListeners = [], selectListeners = [];
+    let domain = fullRange, scheduled = false, marked = null;
 
     /** Sets the visible range, clamped to the run. */
     function set([from, to]) {
@@ -86,26 +117,61 @@ const page = (() => {
       cursorListeners.forEach(listener => listener(nanos));
     }
 
+    /** Marks a time in every chart. */
+    function mark(nanos) {
+      marked = nanos;
+      markListeners.forEach(listener => listener());
+    }
+
+    /** Marks a time and moves the node logs to it. The label and the element that was selected are optional. */
+    function select(nanos, label, source) {
+      if (selectListeners.length) {
+        mark(nanos);
+        selectListeners.forEach(listener => listener(nanos, label, source));
+      }
+    }
+
+    // Any element with data-time, in nanoseconds, selects that time.
+    const selectElement = element => element && select(Number(element.dataset.time), element.dataset.label, element);
+    document.addEventListener("click", event => selectElement(event.target.closest("[data-time]")));
+    document.addEventListener("keydown", event => {
+      if ((event.key === "Enter" || event.key === " ") && event.target.matches("g[data-time]")) {
+        event.preventDefault();
+        selectElement(event.target);
+      }
+    });
+
     /**
      * Binds a chart to the axis: redraws it when the range or width changes, marks violations, shows the shared
      * cross-hair, zooms by drag, wheel and keys. draw(x, width) fills the empty element; it returns the svg and the top and bottom
      * of the plot in it.
      */
     function chart(element, draw) {
-      let width = 0, x = d3.scaleLinear(), plot = null, line = null, drag = null;
+      let width = 0, x = d3.scaleLinear(), plot = null, line = null, markLine = null, drag = null, left = LEFT;
+      const drawMark = () => markLine && markLine.attr("visibility", marked !== null && marked >= domain[0] && marked <= domain[1] ? null : "hidden")
+        .attr("x1", x(marked)).attr("x2", x(marked));
       const redraw = () => {
-        x = d3.scaleLinear(domain, [LEFT, width - RIGHT]);
+        // The cluster timeline needs its margin only for node names, so it gives way on a narrow screen.
+        left = width < 600 && element.matches("[data-cluster]") ? NARROW_LEFT : LEFT;
+        x = d3.scaleLinear(domain, [left, width - RIGHT]);
+        if (element.contains(document.activeElement)) {
+          element.focus({ preventScroll: true });
+        }
         element.replaceChildren();
         plot = draw(x, width);
         const layer = plot.svg.append("g").attr("class", "over");
         marks.filter(at => at >= domain[0] && at <= domain[1]).forEach(at =>
           layer.append("line").attr("class", "violation-marker").attr("x1", x(at)).attr("x2", x(at)).attr("y1", plot.top).attr("y2", plot.bottom));
+        markLine = layer.append("line").attr("class", "selected-time").attr("y1", plot.top).attr("y2", plot.bottom);
+        drawMark();
         line = layer.append("g").attr("class", "cross-hair").attr("visibility", "hidden");
         line.append("line").attr("y1", plot.top).attr("y2", plot.bottom);
         line.append("text").attr("y", plot.bottom + 18).attr("text-anchor", "middle");
       };
-      const pointerX = event => Math.max(LEFT, Math.min(event.clientX - element.getBoundingClientRect().left, width - RIGHT));
+      const pointerX = event => Math.max(left, Math.min(event.clientX - element.getBoundingClientRect().left, width - RIGHT));
       changeListeners.push(() => width && redraw());
+      markListeners.push(drawMark);
+      addToolbar(element);
       cursorListeners.push(nanos => {
         if (line) {
           const visible = nanos !== null && nanos >= domain[0] && nanos <= domain[1];
@@ -132,6 +198,8 @@ const page = (() => {
       element.addEventListener("pointerup", event => {
         if (drag && drag.selection) {
           set([drag.from, pointerX(event)].sort((a, b) => a - b).map(x.invert));
+        } else if (drag && !event.target.closest("[data-time]")) {
+          select(x.invert(pointerX(event)));
         }
         drag = null;
       });
@@ -153,6 +221,7 @@ const page = (() => {
         const action = {
           "+": () => zoom(0.5, middle()), "=": () => zoom(0.5, middle()), "-": () => zoom(2, middle()), "0": () => set(fullRange),
           ArrowLeft: () => set([domain[0] - step, domain[1] - step]), ArrowRight: () => set([domain[0] + step, domain[1] + step]),
+          Enter: event.target === element && (() => select(middle(), "", element)),
         }[event.key];
         if (action && !event.ctrlKey && !event.metaKey && !event.altKey) {
           event.preventDefault();
@@ -165,32 +234,34 @@ const page = (() => {
       });
     }
 
-    /** Shows a toolbar with the visible range and zoom controls while zoomed in. */
-    const bar = document.createElement("div"), rangeLabel = document.createElement("span");
-    bar.id = "zoom";
-    bar.hidden = true;
-    bar.append(rangeLabel);
     const middle = () => (domain[0] + domain[1]) / 2;
-    for (const [text, label, action] of [["−", "zoom out", () => zoom(2, middle())], ["+", "zoom in", () => zoom(0.5, middle())],
-      ["whole run", "show the whole run", () => set(fullRange)]]) {
-      const button = document.createElement("button");
-      button.type = "button";
-      button.textContent = text;
-      button.setAttribute("aria-label", label);
-      button.addEventListener("click", action);
-      bar.append(button);
+
+    /** Puts the visible range and the zoom controls above a chart, unless its section already has them. */
+    function addToolbar(element) {
+      const section = element.closest("section") || document.body;
+      if (section.querySelector(".zoom")) {
+        return;
+      }
+      const bar = d3.create("div").attr("class", "zoom tools"), range = bar.append("span");
+      const button = (text, label, action) => bar.append("button").attr("type", "button").attr("aria-label", label).text(text).on("click", action);
+      button("−", "zoom out", () => zoom(2, middle()));
+      button("+", "zoom in", () => zoom(0.5, middle()));
+      const whole = button("whole run", "show the whole run", () => set(fullRange));
+      const update = () => {
+        whole.attr("aria-pressed", String(domain[0] <= 0 && domain[1] >= MAX_RANGE));
+        range.text(formatTime(domain[0]) + " to " + formatTime(domain[1]));
+      };
+      changeListeners.push(update);
+      update();
+      element.before(bar.node());
     }
-    document.body.append(bar);
-    changeListeners.push(() => {
-      bar.hidden = domain[0] <= 0 && domain[1] >= MAX_RANGE;
-      rangeLabel.textContent = formatTime(domain[0]) + " to " + formatTime(domain[1]);
-    });
 
     return {
       get domain() {
         return domain;
       },
-      fullRange, marks, set, zoom, cursor, chart,
+      fullRange, marks, set, zoom, cursor, mark, select, chart,
+      onSelect: listener => selectListeners.push(listener),
       onChange: listener => changeListeners.push(listener),
       onCursor: listener => cursorListeners.push(listener),
     };
@@ -203,9 +274,13 @@ const page = (() => {
     return [span, " "];
   })));
 
+  // A table that scrolls sideways must be reachable by keyboard.
+  document.querySelectorAll(".scroll, .paper").forEach(box => responsive(box, () => box.scrollWidth > box.clientWidth
+    ? box.setAttribute("tabindex", "0") : box.removeAttribute("tabindex")));
+
   // Printing clips wide diagrams, so expand the tables that hold the same data.
   addEventListener("beforeprint", () => document.querySelectorAll("details").forEach(details => { details.open = true; }));
   document.addEventListener("keydown", event => event.key === "Escape" && hide());
   document.addEventListener("scroll", hide, { passive: true, capture: true });
-  return { data, show, hide, duration, formatTime, timeAxis, responsive, axis };
+  return { data, OUTCOMES, show, hide, addTooltip, textWidth, fit, duration, formatTime, timeAxis, responsive, axis };
 })();

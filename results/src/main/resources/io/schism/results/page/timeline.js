@@ -1,7 +1,7 @@
 // Draws each element that has data-timeline: a line for each process and its successors, a bar for each operation.
 (() => {
   "use strict";
-  const LANE = 34, ORDERED_LANE = 52, BAR = 22, TOP = 26, CHAR_WIDTH = 6.8, MIN_WIDTH = 640, FAILURE_LABEL_WIDTH = 240;
+  const LANE = 34, ORDERED_LANE = 52, BAR = 22, TOP = 26, FAULT_ROW = 16, MAX_FAULT_ROWS = 12, CHAR_WIDTH = 6.8, MIN_WIDTH = 640, FAILURE_LABEL_WIDTH = 240;
   const OUTCOMES = { ok: "ok", precondition: "fail: precondition failed", unavailable: "fail: unavailable", info: "indeterminate: may take effect at any later time, or never" };
 
   function describe(bar, timed) {
@@ -17,12 +17,14 @@
   /** Builds the x scale. "order" spaces events evenly, so a short call is readable next to a long one. */
   function scales(timeline, scale, width, zoom) {
     const bars = timeline.bars;
+    // With about one call per lane, labels have the whole lane, so the timeline need not be wider than the screen.
+    const sparse = bars.length <= 1.5 * timeline.lanes.length && !timeline.orders.paths.length;
     if (scale === "order" || !timeline.timed) {
       const events = d3.max(bars, bar => Math.max(bar.from, bar.to)) + 1;
-      const unit = Math.max(38, Math.min(110, (width - 150) / events)) * zoom;
+      const margin = sparse ? 16 : 150, unit = Math.max(sparse ? 0 : 38, Math.min(110, (width - margin) / events)) * zoom;
       const times = bars.flatMap(bar => bar.stop < 0 ? [bar.start] : [bar.start, bar.stop]).sort(d3.ascending);
       return {
-        total: Math.max(width, events * unit + 150),
+        total: Math.max(width, events * unit + margin),
         begin: bar => bar.from * unit + 8,
         end: bar => bar.to < 0 ? Infinity : bar.to * unit + 8,
         at: nanos => d3.bisectLeft(times, nanos) * unit,
@@ -30,7 +32,7 @@
     }
     const first = d3.min(bars, bar => bar.start);
     const last = d3.max(bars, bar => Math.max(bar.start, bar.stop));
-    const total = Math.max(width, Math.max(width, MIN_WIDTH) * zoom);
+    const total = Math.max(width, Math.max(width, sparse ? 0 : MIN_WIDTH) * zoom);
     const x = d3.scaleLinear([first, Math.max(last, first + 1)], [8, total - 30]);
     return {
       total, axis: x,
@@ -40,19 +42,17 @@
     };
   }
 
-  function drawFaults(svg, timeline, s, height) {
-    const ends = [0, 0, 0];
-    for (const fault of timeline.faults) {
-      const from = s.at(fault.start), to = fault.stop < 0 ? s.total : s.at(fault.stop);
-      const row = ends.findIndex(end => end <= from);
-      if (to > from) {
-        svg.append("rect").attr("class", "fault-band").attr("x", from).attr("y", 0).attr("width", to - from).attr("height", height);
-      }
-      if (to > from && row >= 0) {
-        svg.append("text").attr("class", "fault-name").attr("x", from + 4).attr("y", height - 5 - 14 * row).text(fault.name);
-        ends[row] = from + 12 + fault.name.length * CHAR_WIDTH;
-      }
-    }
+  /** Shades the time in which any fault was active, and draws each fault as a labelled bar below the lanes. */
+  function drawFaults(svg, faults, s, top) {
+    const band = svg.append("g").attr("class", "fault-bands");
+    faults.forEach((fault, row) => {
+      const to = Math.max(3, fault.stop < 0 ? s.total : s.at(fault.stop)), from = Math.min(s.at(fault.start), to - 3), y = top + 4 + row * FAULT_ROW;
+      band.append("rect").attr("x", from).attr("y", TOP).attr("width", to - from).attr("height", top - TOP);
+      const g = page.addTooltip(svg.append("g").attr("class", "strip").attr("data-time", fault.start), () => fault.name);
+      g.append("rect").attr("x", from).attr("y", y).attr("width", to - from).attr("height", FAULT_ROW - 2);
+      g.append("text").attr("x", Math.max(4, Math.min(from + 4, s.total - page.textWidth(fault.name, "11px") - 4))).attr("y", y + FAULT_ROW - 5.5).text(fault.name)
+        .datum({ from, to });
+    });
   }
 
   function drawAxis(svg, s, height) {
@@ -61,23 +61,16 @@
       svg.append("g").attr("class", "axis").attr("transform", "translate(0," + (TOP - 4) + ")")
         .call(d3.axisTop(s.axis).ticks(ticks).tickSize(-height).tickFormat(nanos => s.axis(nanos) < 24 ? "" : page.formatTime(nanos)));
     } else {
-      svg.append("text").attr("class", "muted").attr("x", 8).attr("y", 16).text("earlier event → later event (not to scale)");
+      svg.append("text").attr("class", "muted").attr("x", 8).attr("y", 16).text("event order → (not to scale)");
     }
   }
 
-  /** Places the label inside the bar if it fits, otherwise after the bar, truncated if necessary. */
-  function placeLabel(bar, from, to, next) {
-    const availableWidth = to - from - 8, labelWidth = bar.label.length * CHAR_WIDTH;
-    if (labelWidth <= availableWidth || to - from > 120) {
-      return { x: from + 5, text: fit(bar.label, availableWidth) };
-    }
-    const free = next - to - 8;
-    return free > availableWidth ? { x: to + 4, text: fit(bar.label, free) } : { x: from + 5, text: fit(bar.label, availableWidth) };
-  }
-
-  function fit(text, availableWidth) {
-    const maxChars = Math.floor(availableWidth / CHAR_WIDTH);
-    return text.length <= maxChars ? text : maxChars < 2 ? "" : text.slice(0, maxChars - 1) + "…";
+  /** Places the label inside the bar if it fits. Otherwise it takes the most room: on into the free lane, or before the bar. */
+  function placeLabel(bar, font, previous, from, to, next) {
+    const needed = page.textWidth(bar.label, font) + 10;
+    const places = [{ x: from + 5, room: to - from }, { x: to + 4, room: next - to }, { x: from - 4, room: from - previous, anchor: "end" }, { x: from + 5, room: next - from }];
+    const place = places.find(each => each.room >= needed) || d3.greatest(places, each => each.room);
+    return { ...place, text: page.fit(bar.label, place.room - 10, font) };
   }
 
   /** Draws one partial linearization: a linearization point in each bar, and the resulting state. */
@@ -105,8 +98,8 @@
     }
   }
 
-  function drawBars(svg, timeline, s, lane) {
-    const byLane = d3.group(timeline.bars, bar => bar.lane);
+  function drawBars(svg, timeline, s, lane, scrolls) {
+    const byLane = d3.group(timeline.bars, bar => bar.lane), selectable = timeline.timed && page.data.logs;
     for (const bars of byLane.values()) {
       [...bars].sort((a, b) => a.from - b.from).forEach((bar, i, sorted) => {
         const from = s.begin(bar), end = s.end(bar);
@@ -115,42 +108,41 @@
         const open = end === Infinity;
         const to = open ? Math.max(from + 12, Math.min(next - 6, s.total - 12)) : visibleEnd;
         const y = TOP + bar.lane * lane + 6;
-        const description = describe(bar, timeline.timed);
+        const description = describe(bar, timeline.timed), offending = bar === timeline.bars[timeline.offending];
         const g = svg.append("g").attr("class", "bar " + bar.outcome + (bar.marked ? " marked" : "")
-            + (bar === timeline.bars[timeline.orders.failing] ? " failing" : ""))
-          .attr("tabindex", 0).attr("role", "img").attr("aria-label", description);
+            + (offending ? " failing" : ""))
+          .attr("tabindex", 0).attr("role", selectable ? "button" : "img").attr("aria-label", description)
+          .attr("data-time", selectable ? Math.max(bar.start, bar.stop) : null).attr("data-label", bar.label);
         if (bar.outcome === "info") {
           g.append("line").attr("x1", to).attr("x2", s.total).attr("y1", y + BAR + 2).attr("y2", y + BAR + 2);
         }
         g.append("rect").attr("x", from).attr("y", y).attr("width", to - from).attr("height", BAR);
-        const label = placeLabel(bar, from, to, next);
-        g.append("text").attr("x", label.x).attr("y", y + BAR - 7).text(label.text);
-        g.on("pointermove", event => page.show(description, event.clientX, event.clientY))
-          .on("pointerleave blur", page.hide)
-          .on("focus", () => {
-            const box = g.node().getBoundingClientRect();
-            page.show(description, box.left, box.bottom - 10);
-          });
+        // A label before its bar could be scrolled out of view, or be taken for that of the previous bar.
+        const font = offending || bar.marked ? "bold 12px" : "12px", label = placeLabel(bar, font, scrolls || i > 0 ? from : 0, from, to, next);
+        g.append("text").attr("x", label.x).attr("y", y + BAR - 7).attr("text-anchor", label.anchor).text(label.text);
+        page.addTooltip(g, () => description);
       });
     }
   }
 
   function draw(parts, timeline, state, width) {
     const path = timeline.orders.paths[state.order], lane = path ? ORDERED_LANE : LANE;
-    const height = TOP + timeline.lanes.length * lane + (timeline.faults.length ? 46 : 8);
+    const faults = timeline.faults.slice(-MAX_FAULT_ROWS), lanesBottom = TOP + timeline.lanes.length * lane;
+    const height = lanesBottom + faults.length * FAULT_ROW + 8;
     const names = d3.select(parts.names), lanes = d3.select(parts.lanes);
     names.selectAll("*").remove();
     lanes.selectAll("*").remove();
-    const nameWidth = Math.min(170, width * 0.34, 20 + CHAR_WIDTH * d3.max(timeline.lanes, name => name.length));
+    const laneNames = timeline.lanes.map(name => width < MIN_WIDTH ? name.replace("process ", "p") : name);
+    const nameWidth = Math.min(170, width * 0.34, 14 + d3.max(laneNames, name => page.textWidth(name)));
     const side = names.append("svg").attr("width", nameWidth).attr("height", height);
-    timeline.lanes.forEach((name, i) => side.append("text").attr("x", 8).attr("y", TOP + i * lane + 6 + BAR - 7).text(fit(name, nameWidth)));
+    laneNames.forEach((name, i) => side.append("text").attr("x", 8).attr("y", TOP + i * lane + 6 + BAR - 7).text(page.fit(name, nameWidth - 10)));
     const s = scales(timeline, state.scale, width - nameWidth - 4, state.zoom);
     const svg = lanes.append("svg").attr("width", s.total).attr("height", height);
-    drawFaults(svg, timeline, s, height);
+    drawFaults(svg, faults, s, lanesBottom);
     drawAxis(svg, s, height - TOP);
     timeline.lanes.forEach((name, i) => svg.append("line").attr("class", "lane-line")
       .attr("x1", 0).attr("x2", s.total).attr("y1", TOP + (i + 1) * lane).attr("y2", TOP + (i + 1) * lane));
-    drawBars(svg, timeline, s, lane);
+    drawBars(svg, timeline, s, lane, s.total > width - nameWidth);
     state.axis = s.axis;
     state.cursorLine = s.axis ? svg.append("line").attr("class", "cursor-line").attr("y1", TOP).attr("y2", height).attr("visibility", "hidden") : null;
     svg.on("pointermove", event => s.axis && page.axis.cursor(s.axis.invert(d3.pointer(event)[0])))
@@ -163,7 +155,7 @@
 
   /** Scrolls to the marked bars, which need not be at the beginning. */
   function scrollToEvidence(parts, timeline, s) {
-    const failing = timeline.bars[timeline.orders.failing];
+    const failing = timeline.bars[timeline.offending];
     const marked = failing ? [failing] : timeline.bars.filter(bar => bar.marked);
     if (marked.length) {
       const left = d3.min(marked, s.begin) - 12;
@@ -213,6 +205,9 @@
         state.cursorLine.attr("visibility", x < 0 ? "hidden" : null).attr("x1", x).attr("x2", x);
       }
     });
+    // Keep the name of a long fault in view.
+    parts.lanes.addEventListener("scroll", () => d3.select(parts.lanes).selectAll(".strip text")
+      .attr("dx", fault => Math.max(0, Math.min(parts.lanes.scrollLeft, fault.to) - fault.from)));
     let width = 0;
     const redraw = () => scrollToEvidence(parts, timeline, draw(parts, timeline, state, width));
     const choices = {};
@@ -244,9 +239,9 @@
     span(tools, "precondition", "■ failed (struck through)");
     span(tools, "info", "■┄ indeterminate");
     if (timeline.bars.some(bar => bar.marked)) {
-      span(tools, "marked", "□ evidence");
+      span(tools, "marked", "▣ evidence");
     }
-    if (timeline.orders.failing >= 0) {
+    if (timeline.offending >= 0) {
       span(tools, "failing", "■ violation");
     }
     if (timeline.faults.length) {

@@ -35,7 +35,7 @@ class ReportTest {
         assertThat(html).doesNotContain("<script>alert", "<img src=x", "<!--\u2028");
         assertThat(html.split("</script>", -1))
                 .as("the page's own scripts and data")
-                .hasSize(8);
+                .hasSize(10);
         assertThat(text).doesNotContain("\u001b");
         assertThat(Report.picture(run).flatMap(SvgImage::dataUri))
                 .as("a well-formed SVG")

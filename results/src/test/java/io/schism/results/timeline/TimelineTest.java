@@ -57,7 +57,7 @@ class TimelineTest {
                         Linearizations.none(),
                         SampleRuns.faults(),
                         SampleRuns.info())
-                .json();
+                .json(-1);
 
         assertThat(drawn).containsEntry("lanes", List.of("n1: process 0, 10", "n2: process 1"));
         assertThat(bars(drawn)).extracting("lane").containsExactly(0, 1, 0);
@@ -66,7 +66,7 @@ class TimelineTest {
         assertThat(bars(drawn)).extracting(bar -> bar.get("marked")).containsExactly(null, true, null);
     }
 
-    @SuppressWarnings("unchecked") // the shape that Timeline.json() returns
+    @SuppressWarnings("unchecked") // the shape that Timeline.json(-1) returns
     private static List<Map<String, @Nullable Object>> bars(Map<String, @Nullable Object> drawn) {
         Object bars = drawn.get("bars");
         return bars == null ? List.of() : (List<Map<String, @Nullable Object>>) bars;

@@ -1,6 +1,7 @@
 package io.schism.harness.run;
 
 import io.schism.checkers.Formats;
+import io.schism.results.logs.MergedLog;
 import io.schism.results.store.RunDirectory;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,7 +28,6 @@ public final class NodeLogScan {
     private static final int MAX_NOTES = 5;
     private static final int MAX_LINE_LENGTH = 2_000;
     private static final int MAX_QUOTE_LENGTH = 300;
-    private static final Pattern LOG_FILE = Pattern.compile(".*\\.(log|out|err)(\\.\\d+)?");
     /** Matches numbers and memory addresses, which differ between occurrences of the same failure. */
     private static final Pattern NUMBER = Pattern.compile("\\d\\p{XDigit}*+");
 
@@ -69,7 +69,7 @@ public final class NodeLogScan {
         NodeLogScan scan = new NodeLogScan();
         for (Path node : scan.list(run.resolve("nodes"))) {
             for (Path file : scan.list(node)) {
-                if (LOG_FILE.matcher(file.getFileName().toString()).matches() && Files.isRegularFile(file)) {
+                if (MergedLog.FILE_NAME.matcher(file.getFileName().toString()).matches() && Files.isRegularFile(file)) {
                     scan.read(node.getFileName().toString(), file, run.relativize(file));
                 }
             }

@@ -32,6 +32,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.ClusterEvents;
 import io.schism.results.cluster.CoverageCheck;
+import io.schism.results.logs.LogFormat;
 import io.schism.results.metrics.Activity;
 import io.schism.results.report.Report;
 import io.schism.results.store.Excerpt;
@@ -67,6 +68,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     private final StallDetector detector;
     private final LongSummaryStatistics stalls = new LongSummaryStatistics();
     private @Nullable RoleWatch roles;
+    private LogFormat logFormat = LogFormat.TEXT;
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
 
     private final Activity.Builder activity;
@@ -94,7 +96,8 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
 
     private RunLog(RunDirectory directory, RunInfo info, Checking checking, Clock clock) throws IOException {
         this.directory = directory;
-        this.info = info;
+        this.info = info.withOrigin(Instant.now().minusNanos(clock.nanos()));
+        directory.writeInfo(this.info);
         this.clock = clock;
         this.budget = checking.budget();
         this.detector = new StallDetector(clock, this::recordStall);
@@ -249,6 +252,11 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     /** Records the role changes of the nodes until this log is closed. */
     void watchRoles(Database system, Environment environment) {
         roles = RoleWatch.start(system, environment, clock::nanos, directory.rolesFile());
+    }
+
+    /** Sets how the report parses the node logs. */
+    void logFormat(LogFormat format) {
+        logFormat = format;
     }
 
     /** Adds a one-sentence note to the verdict. */
@@ -428,7 +436,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
             record = record.with(result, List.copyOf(notes));
         }
         try {
-            directory.writeReport(Report.html(record, directory.path().toString()));
+            directory.writeReport(Report.html(record, directory, logFormat));
             Report.picture(record).ifPresent(directory::writePicture);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.

@@ -26,6 +26,7 @@ import io.schism.nemesis.run.Nemesis;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
 import io.schism.results.RunInfo;
+import io.schism.results.logs.LogFormat;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
 import io.schism.workloads.Workload;
@@ -148,6 +149,7 @@ public final class TestRun {
                 Lifecycle.of(system).onHistoryStart(log.nanos());
                 workload.untested(options).ifPresent(log::note);
                 log.watchRoles(system, environment);
+                log.logFormat(LogFormat.of(configuration.system()));
                 JvmWatchdog watchdog = JvmWatchdog.start(
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);
                 try (watchdog;

@@ -2,6 +2,7 @@ package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
@@ -18,7 +19,10 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
+import io.schism.results.logs.LogFormat;
 import io.schism.results.report.Report;
+import io.schism.results.store.RunDirectory;
+import io.schism.results.store.RunStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -52,6 +56,18 @@ class ClusterDiagramIT {
                 return box.left >= plot.left && box.right <= plot.right && box.top >= plot.top && box.bottom <= plot.bottom;
               });
             })()""";
+
+    private static final String CURRENT = ".log [aria-selected=true]";
+
+    private static final String CURRENT_IN_VIEW = """
+            (() => {
+              const [list, row] = ['.log .lines', '%s'].map(each => document.querySelector(each).getBoundingClientRect());
+              return row.top >= list.top - 1 && row.bottom <= list.bottom + 1;
+            })()""".formatted(CURRENT);
+
+    /** Counts the visible elements that do not scroll with the page. */
+    private static final String FLOATING = "[...document.querySelectorAll('body *')]"
+            + ".filter(e => /fixed|sticky/.test(getComputedStyle(e).position) && e.checkVisibility()).length";
 
     @TempDir
     Path directory;
@@ -91,6 +107,96 @@ class ClusterDiagramIT {
             assertThat(count(browser, ".message")).as("messages between nodes").isEqualTo(2);
             assertThat(count(browser, ".message.lost")).as("dropped messages").isEqualTo(1);
         }
+    }
+
+    @Test
+    void leadsFromTheViolationToTheNodeLogs() throws Exception {
+        Requires.program("chromium", "chromium");
+        RunRecord run = staleRead();
+        RunDirectory stored = RunStore.at(directory).create(run.info());
+        for (String node : NODES) {
+            StringBuilder log = new StringBuilder();
+            for (int millis = 0; millis < 9000; millis += 20) {
+                String level = millis % 1000 == 0 ? " WARN " : " INFO ";
+                log.append(Instant.EPOCH.plusMillis(millis + 1) + level + "<b>tick</b> " + millis + "\n");
+            }
+            Path logs = Files.createDirectories(stored.path().resolve("nodes").resolve(node));
+            Files.writeString(logs.resolve("output.log"), log);
+        }
+        stored.writeReport(Report.html(run, stored, LogFormat.TEXT));
+        try (Browser browser = new Browser()) {
+            for (int width : new int[] {400, 1400}) {
+                browser.setViewport(width, false);
+                browser.open(stored.reportFile());
+                assertThat(text(browser, CURRENT)).contains("7.000 s", "violation", "read → 1");
+                assertThat(browser.evaluate(CURRENT_IN_VIEW).asBoolean()).isTrue();
+                assertThat(browser.evaluate(FLOATING).asInt())
+                        .as("elements that cover others")
+                        .isZero();
+                assertThat(browser.evaluate("document.documentElement.scrollWidth")
+                                .asInt())
+                        .isEqualTo(width);
+
+                browser.evaluate("page.axis.set(page.axis.fullRange)");
+                browser.settle();
+                assertThat(browser.evaluate(
+                                "[...document.querySelectorAll('.cluster .strip text')].map(e => e.textContent)"))
+                        .extracting(JsonNode::asText)
+                        .containsExactly(
+                                "add a learner",
+                                "delay around n2",
+                                "add a learner",
+                                "add a learner",
+                                "partition n3 | n1,n2");
+            }
+
+            press(browser, ".strip[data-label^=delay]", "Enter");
+            assertThat(text(browser, CURRENT)).contains("1.000 s", "fault", "delay around n2");
+            assertThat(browser.evaluate(CURRENT_IN_VIEW).asBoolean()).isTrue();
+            press(browser, ".log .lines", "ArrowDown");
+            assertThat(text(browser, CURRENT)).contains("healed", "delay around n2");
+            press(browser, ".log .lines", "ArrowDown");
+            assertThat(text(browser, CURRENT)).contains("1.001 s", "<b>tick</b> 1000", "nodes/n1/output.log:51");
+
+            browser.evaluate("document.querySelector('.log [value=n1]').click()");
+            assertThat(text(browser, ".log .matches")).isEqualTo("900 of 1,350 entries");
+            browser.evaluate("const level = document.querySelector('.log select');"
+                    + " level.value = 2; level.dispatchEvent(new Event('change'))");
+            assertThat(text(browser, ".log .matches")).isEqualTo("18 of 1,350 entries");
+
+            press(browser, ".timeline .failing", "Enter");
+            assertThat(text(browser, CURRENT)).contains("violation");
+
+            browser.evaluate("navigator.clipboard.writeText = async text => { window.copied = text; };"
+                    + " document.querySelector('[data-copy]').click()");
+            assertThat(browser.evaluate("window.copied").asText())
+                    .startsWith("# Stale read in ratis\n")
+                    .contains("At 4.000 s, for 4.00 s: isolate leader n3.");
+            assertThat(browser.consoleErrors()).isEmpty();
+        }
+    }
+
+    private static void press(Browser browser, String selector, String key) {
+        browser.evaluate("document.querySelector('" + selector
+                + "').dispatchEvent(new KeyboardEvent('keydown', { key: '" + key + "', bubbles: true }))");
+    }
+
+    private static FaultWindow fault(long id, String family, String name, List<String> targets, long millis) {
+        return new FaultWindow(
+                id,
+                family,
+                "",
+                name,
+                targets,
+                null,
+                millis * MILLI,
+                millis * MILLI,
+                true,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of());
     }
 
     private static String text(Browser browser, String selector) {
@@ -134,9 +240,12 @@ class ClusterDiagramIT {
         RunInfo info = new RunInfo(
                 "register", "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
         return new RunRecord(
-                info,
+                info.withOrigin(Instant.EPOCH),
                 history,
-                List.of(partition),
+                List.of(
+                        partition,
+                        fault(2, "packet", "delay around n2", List.of("n2"), 1000),
+                        fault(3, "membership", "add a learner", List.of(), 2000)),
                 result,
                 List.of(),
                 List.of(

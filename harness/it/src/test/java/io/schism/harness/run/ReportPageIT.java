@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReportPageIT {
     private static final long MILLI = 1_000_000;
     private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final String WHOLE_RUN = "document.querySelector('#charts .zoom [aria-pressed=true]')?.isConnected";
     private static @Nullable Browser browser;
 
     @TempDir
@@ -69,11 +70,16 @@ class ReportPageIT {
         assertThat(browser()
                         .evaluate("document.querySelector('h1').textContent")
                         .asText())
-                .isEqualTo("register on ratis");
+                .startsWith("register on Apache Ratis 3.");
         assertThat(count("[data-chart] .tick")).as("ticks of the charts").isGreaterThan(5);
         assertThat(count(".role.leader"))
                 .as("leader intervals parsed from the node's log")
                 .isPositive();
+        assertThat(browser()
+                        .evaluate("page.data.logs.entries.map(entry => entry[6]).join()")
+                        .asText())
+                .as("the node's log")
+                .contains("n1: changes role from");
     }
 
     @Test
@@ -116,7 +122,7 @@ class ReportPageIT {
     void zoomsAllChartsTogether() throws IOException {
         open(staleRead(), 1280, false);
         browser().evaluate("page.axis.set(page.axis.fullRange)"); // the initial view may be zoomed to the violation
-        browser().until("document.getElementById('zoom').hidden");
+        browser().until(WHOLE_RUN);
         String ticks =
                 "[...document.querySelectorAll('[data-chart]')].map(chart => [...chart.querySelectorAll('.tick')]"
                         + ".map(tick => tick.textContent).filter(text => / s$/.test(text)).pop())";
@@ -125,10 +131,10 @@ class ReportPageIT {
         browser()
                 .evaluate(
                         "document.querySelector('[data-chart=rate]').dispatchEvent(new KeyboardEvent('keydown', { key: '+' }))");
-        browser().until("!document.getElementById('zoom').hidden");
+        browser().until("!" + WHOLE_RUN);
         String part = browser().evaluate(ticks).toString();
-        browser().evaluate("[...document.querySelectorAll('#zoom button')].pop().click()");
-        browser().until("document.getElementById('zoom').hidden");
+        browser().evaluate("[...document.querySelectorAll('#charts .zoom button')].pop().click()");
+        browser().until(WHOLE_RUN);
 
         assertThat(part).isNotEqualTo(whole);
         assertThat(browser().evaluate("new Set(" + ticks + ").size").asInt()).isEqualTo(1);

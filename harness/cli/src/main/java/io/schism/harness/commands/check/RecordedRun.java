@@ -20,6 +20,7 @@ import io.schism.nemesis.schedule.Durations;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.CoverageChecker;
+import io.schism.results.logs.LogFormat;
 import io.schism.results.metrics.Activity;
 import io.schism.results.report.Report;
 import io.schism.results.store.Excerpt;
@@ -237,6 +238,9 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
                 run.readTraffic(checked.result()),
                 activity,
                 run.readResources());
-        return Report.html(record, path.toString());
+        return Report.html(
+                record,
+                run,
+                plugins.findSystem(info.get().system()).map(LogFormat::of).orElse(LogFormat.TEXT));
     }
 }

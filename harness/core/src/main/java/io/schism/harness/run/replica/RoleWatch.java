@@ -6,17 +6,14 @@ import io.schism.harness.system.LogPatterns;
 import io.schism.harness.system.LogPatterns.RoleChange;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.target.Node;
+import io.schism.results.logs.LogLine;
 import io.schism.results.store.RoleLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,25 +25,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tails the node logs for role and term changes and for snapshot installations, which puts no load on the nodes. A
  * change gets the timestamp of its log line, clamped to the interval between the two polls in which the line appeared,
- * because the node's clock may be skewed.
+ * because the node's clock may be skewed. {@link LogGrowth} lets reports do the same for every line.
  */
 public final class RoleWatch implements AutoCloseable {
     private static final long POLL_INTERVAL_MS = 25;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
     private static final long MAX_READ_BYTES = 1 << 20;
-    private static final Pattern TIMESTAMP =
-            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d\\.\\d{3,9})(Z|[+-]\\d\\d:\\d\\d)?");
 
     private final LongSupplier nanos;
     private final RoleLog roles;
     private final List<Tail> tails = new ArrayList<>();
+    private final List<LogGrowth> growth = new ArrayList<>();
     /** The number of installed snapshots, by node. */
     private final Map<String, Long> snapshots = new ConcurrentSkipListMap<>();
 
@@ -57,11 +51,14 @@ public final class RoleWatch implements AutoCloseable {
     private RoleWatch(Database system, Environment environment, LongSupplier nanos, RoleLog roles) {
         this.nanos = nanos;
         this.roles = roles;
+        // Read the wall clock only once, so that the times stay on the run's clock if the host's is set later.
+        Instant origin = Instant.now().minusNanos(nanos.getAsLong());
         LogPatterns patterns = LogPatterns.of(system);
         Optional<String> installed = patterns.snapshotInstalledMarker();
         for (Node node : environment.nodes()) {
             environment.liveLog(node).ifPresent(log -> {
                 installed.ifPresent(marker -> snapshots.put(node.name(), 0L));
+                growth.add(new LogGrowth(log, () -> origin.plusNanos(nanos.getAsLong())));
                 tails.add(new Tail(
                         log,
                         line -> {
@@ -106,6 +103,7 @@ public final class RoleWatch implements AutoCloseable {
         long now = nanos.getAsLong();
         long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
         tails.forEach(tail -> tail.poll(now, wall));
+        growth.forEach(LogGrowth::poll);
     }
 
     /** Returns the highest term logged so far, or 0 if there is none. */
@@ -127,25 +125,16 @@ public final class RoleWatch implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         tails.forEach(Tail::close);
+        growth.forEach(LogGrowth::close);
         snapshots.forEach((node, installed) -> roles.snapshots(node, nanos.getAsLong(), installed));
         roles.close();
     }
 
     /** Returns the timestamp of a log line in nanoseconds since the epoch, or -1. */
     static long timestamp(String line) {
-        Matcher timestamp = TIMESTAMP.matcher(line);
-        if (!timestamp.find()) {
-            return -1;
-        }
-        try {
-            String local = timestamp.group(1) + "T" + timestamp.group(2);
-            Instant instant = timestamp.group(3) == null
-                    ? LocalDateTime.parse(local).atZone(ZoneId.systemDefault()).toInstant()
-                    : OffsetDateTime.parse(local + timestamp.group(3)).toInstant();
-            return TimeUnit.SECONDS.toNanos(instant.getEpochSecond()) + instant.getNano();
-        } catch (DateTimeException e) {
-            return -1;
-        }
+        return LogLine.timestampIn(line)
+                .map(instant -> TimeUnit.SECONDS.toNanos(instant.getEpochSecond()) + instant.getNano())
+                .orElse(-1L);
     }
 
     /** Reads the log of one node incrementally. */

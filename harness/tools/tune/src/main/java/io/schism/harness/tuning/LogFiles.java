@@ -28,6 +28,7 @@ final class LogFiles {
     /** Longer lines are truncated, so that a data file next to the logs cannot fill the heap. */
     private static final int MAX_LINE_LENGTH = 1 << 16;
 
+    private static final String WRITE_TIMES = io.schism.results.logs.LogTimes.SUFFIX;
     private static final String GZIP = "1f8b";
     private static final int MAGIC_BYTES = 4;
 
@@ -49,7 +50,8 @@ final class LogFiles {
         Files.walkFileTree(path, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                if (attributes.isRegularFile()) {
+                // A run directory has an index of write times next to each log.
+                if (attributes.isRegularFile() && !file.toString().endsWith(".log" + WRITE_TIMES)) {
                     byRealPath.putIfAbsent(file.toRealPath(), file);
                 }
                 return FileVisitResult.CONTINUE;

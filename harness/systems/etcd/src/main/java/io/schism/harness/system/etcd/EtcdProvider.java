@@ -16,6 +16,8 @@ import io.schism.harness.system.TestDefaults;
 import io.schism.harness.system.timeouts.TimeoutModel;
 import io.schism.harness.system.timeouts.Tunable;
 import io.schism.nemesis.schedule.Parameter;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.logs.LogLine;
 import io.schism.workloads.Workload;
 import io.schism.workloads.store.StoreWorkload;
 import java.nio.file.Files;
@@ -31,13 +33,24 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Provides {@code --system etcd}. Supports etcd 3.4 and later, as a local binary or a container image. */
-public final class EtcdProvider implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs {
+public final class EtcdProvider
+        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat {
     private static final String API_SERVER = "kube-apiserver";
     /**
      * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
      * servers require.
      */
     private static final EtcdVersion FIRST_FOR_API_SERVERS = new EtcdVersion(3, 5, "3.5.13");
+
+    @Override
+    public LogLine parseLine(String line) {
+        return EtcdLogs.parse(line);
+    }
+
+    @Override
+    public Optional<String> localMemberId(String line) {
+        return EtcdLogs.localMemberId(line);
+    }
 
     @Override
     public TimeoutModel timeoutModel() {

@@ -12,14 +12,36 @@ import io.schism.harness.system.TestDefaults;
 import io.schism.harness.system.timeouts.TimeoutModel;
 import io.schism.harness.system.timeouts.Tunable;
 import io.schism.nemesis.schedule.Parameter;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.logs.LogLine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
-public final class RatisProvider implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs {
+public final class RatisProvider
+        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat {
+    /** The thread and the logger, which precede each message and are often longer than it. */
+    private static final Pattern LOG_SOURCE = Pattern.compile("\\[\\S+] (?:\\S+\\.)?(\\S+) - ");
+
+    /** The name of the only Raft group, which Ratis appends to every node name. */
+    private static final Pattern GROUP = Pattern.compile("@group-\\p{XDigit}{12}");
+
+    @Override
+    public LogLine parseLine(String text) {
+        LogLine line = LogLine.ofText(text);
+        Matcher source = LOG_SOURCE.matcher(line.message());
+        String message = source.lookingAt()
+                ? line.message().substring(source.end()) + "  logger=" + source.group(1)
+                : line.message();
+        return new LogLine(
+                line.timestamp(), line.level(), GROUP.matcher(message).replaceAll(""));
+    }
+
     @Override
     public TimeoutModel timeoutModel() {
         return new RatisTimeouts();

@@ -1,0 +1,85 @@
+package io.schism.results.logs;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A parsed line of a node's log. Immutable.
+ *
+ * @param timestamp the time on the node's own clock, which a fault may have skewed
+ * @param message the text without the timestamp and the level
+ */
+public record LogLine(Optional<Instant> timestamp, Level level, String message) {
+    /** The number of leading characters in which a plain text line states its level. */
+    private static final int HEADER_LENGTH = 160;
+
+    private static final Pattern TIMESTAMP = Pattern.compile(
+            "(\\d{4})[-/](\\d\\d)[-/](\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d{1,9})?)(Z|[+-]\\d\\d:?\\d\\d)?");
+    private static final Pattern LEVEL = Pattern.compile(
+            "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL)\\b[]:]? *|\\blevel\"?[=:]\"?(\\w+)");
+    private static final Pattern CRASH = Pattern.compile("panic: |fatal error: |Exception in thread |Traceback \\(");
+
+    /** The severity of a line, in ascending order. */
+    public enum Level {
+        DEBUG,
+        INFO,
+        WARN,
+        ERROR;
+
+        /** Returns the level with this name in common logging libraries, ignoring case; otherwise {@link #INFO}. */
+        public static Level named(String name) {
+            return switch (name.toLowerCase(Locale.ROOT)) {
+                case "trace", "debug" -> DEBUG;
+                case "warn", "warning" -> WARN;
+                case "error", "severe", "critical", "fatal", "panic", "dpanic" -> ERROR;
+                default -> INFO;
+            };
+        }
+    }
+
+    /** Parses a line of plain text, using its first timestamp and the first level name near its beginning. */
+    public static LogLine ofText(String line) {
+        Matcher found = TIMESTAMP.matcher(line);
+        Optional<Instant> timestamp = found.find() ? instant(found) : Optional.empty();
+        String message = timestamp.isPresent() && found.start() == 0
+                ? line.substring(found.end()).stripLeading()
+                : line;
+        if (CRASH.matcher(message).lookingAt()) {
+            return new LogLine(timestamp, Level.ERROR, message);
+        }
+        Matcher level = LEVEL.matcher(message).region(0, Math.min(message.length(), HEADER_LENGTH));
+        if (!level.find()) {
+            return new LogLine(timestamp, Level.INFO, message);
+        }
+        return level.group(1) == null
+                ? new LogLine(timestamp, Level.named(level.group(2)), message)
+                : new LogLine(
+                        timestamp,
+                        Level.named(level.group(1)),
+                        message.substring(0, level.start()) + message.substring(level.end()));
+    }
+
+    /** Returns the first ISO 8601 timestamp in the text. One without an offset is read in this machine's time zone. */
+    public static Optional<Instant> timestampIn(String text) {
+        Matcher found = TIMESTAMP.matcher(text);
+        return found.find() ? instant(found) : Optional.empty();
+    }
+
+    private static Optional<Instant> instant(Matcher found) {
+        try {
+            LocalDateTime local = LocalDateTime.parse(found.group(1) + "-" + found.group(2) + "-" + found.group(3) + "T"
+                    + found.group(4).replace(',', '.'));
+            ZoneId zone = found.group(5) == null ? ZoneId.systemDefault() : ZoneOffset.of(found.group(5));
+            return Optional.of(local.atZone(zone).toInstant());
+        } catch (DateTimeException notATimestamp) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.schism.results.report;
+
+import io.schism.checkers.Formats;
+import io.schism.checkers.Verdict;
+import io.schism.results.BugLabel;
+import io.schism.results.FaultWindow;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.cluster.FaultStep;
+import io.schism.results.cluster.RunDiagram;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Formats a run as a bug report in GitHub-flavored Markdown. Single-use. */
+final class IssueText {
+    private static final int MAX_FAULTS = 15;
+
+    /** Matches what would start markup, a mention or a reference to another issue. */
+    private static final Pattern MARKUP = Pattern.compile("[\\\\`*_\\[\\]<>|@#&~]");
+
+    private static final Pattern BACKTICKS = Pattern.compile("`+");
+
+    private final RunRecord run;
+    private final RunInfo info;
+    private final StringBuilder text = new StringBuilder();
+
+    private IssueText(RunRecord run) {
+        this.run = run;
+        this.info = run.info();
+    }
+
+    /** Returns the report. Its first line is the title. */
+    static String of(RunRecord run, String title, Optional<BugLabel> bug, RunDiagram diagram) {
+        IssueText issue = new IssueText(run);
+        issue.paragraph("# " + escape(title));
+        issue.outcome(bug, diagram);
+        issue.setup();
+        issue.steps();
+        return issue.text.toString().stripTrailing() + "\n";
+    }
+
+    private void outcome(Optional<BugLabel> bug, RunDiagram diagram) {
+        Headline headline = Headline.of(run.result());
+        paragraph("## What happened");
+        paragraph(escape(RunDescription.asSentence(headline.reason())));
+        paragraph("Verdict: **" + headline.verdict() + "**. " + escape(headline.meaning()));
+        bug.ifPresent(label -> paragraph(escape(label.describe())));
+        if (!diagram.table().isEmpty()) {
+            paragraph("## Evidence");
+            paragraph("Times are in seconds since the cluster became ready"
+                    + (info.origin() == null ? "" : ", at " + info.origin())
+                    + ". ✗ marks the response that no correct system could have returned.");
+            code("text", String.join("\n", diagram.table()));
+            if (!diagram.cause().isEmpty()) {
+                paragraph(escape(diagram.cause()));
+            }
+        }
+    }
+
+    private void setup() {
+        paragraph("## Version and settings");
+        text.append("| Name | Value |\n| --- | --- |\n");
+        row("environment", info.environment());
+        info.versions().forEach(this::row);
+        info.settings().forEach((name, value) -> {
+            if (!info.versions().containsKey(name)) {
+                row(name, value);
+            }
+        });
+        text.append('\n');
+    }
+
+    private void row(String name, String value) {
+        if (!value.isEmpty()) {
+            text.append("| " + escape(name) + " | " + escape(value) + " |\n");
+        }
+    }
+
+    private void steps() {
+        List<String> steps = new ArrayList<>();
+        steps.add("Start " + Formats.count(info.nodes().size(), "node") + " of " + info.software()
+                + (info.settings().isEmpty() ? "" : " with " + info.describeSettings()) + ".");
+        steps.add("Run the " + info.workload() + " workload with " + Formats.count(info.concurrency(), "client") + ".");
+        boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
+        long until = invalid ? RunDiagram.violationTime(run).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
+        List<FaultWindow> faults = run.faults().stream()
+                .filter(fault -> fault.verified() && begun(fault) <= until)
+                .sorted(Comparator.comparingLong(IssueText::begun))
+                .toList();
+        int omitted = Math.max(0, faults.size() - MAX_FAULTS);
+        if (omitted > 0) {
+            steps.add("Inject " + Formats.count(omitted, "earlier fault") + ", which faults.jsonl lists.");
+        }
+        for (FaultWindow fault : faults.subList(omitted, faults.size())) {
+            Long healed = fault.healed();
+            steps.add("At " + Formats.timestamp(begun(fault))
+                    + (healed == null ? "" : ", for " + Formats.duration(healed - begun(fault))) + ": "
+                    + FaultStep.describe(fault, info.nodes(), run.roles()) + ".");
+        }
+        paragraph("## Steps to reproduce");
+        for (int i = 0; i < steps.size(); i++) {
+            text.append(i + 1).append(". ").append(escape(steps.get(i))).append('\n');
+        }
+        text.append('\n');
+        if (!info.commandLine().isEmpty()) {
+            paragraph("This Schism command repeats the requests and faults. Thread and network timing will differ.");
+            code("sh", CommandLine.of(info.commandLine()));
+        }
+    }
+
+    private static long begun(FaultWindow fault) {
+        return Objects.requireNonNullElse(fault.begun(), Long.MAX_VALUE);
+    }
+
+    private void paragraph(String markdown) {
+        text.append(markdown).append("\n\n");
+    }
+
+    /** Adds a code block whose fence is longer than any run of backticks in it. */
+    private void code(String language, String content) {
+        int longest = BACKTICKS
+                .matcher(content)
+                .results()
+                .mapToInt(found -> found.group().length())
+                .max()
+                .orElse(0);
+        String fence = "`".repeat(Math.max(3, longest + 1));
+        paragraph(fence + language + "\n" + content + "\n" + fence);
+    }
+
+    private static String escape(String prose) {
+        return MARKUP.matcher(prose.replaceAll("\\p{Cc}", " ")).replaceAll("\\\\$0");
+    }
+}
