@@ -65,6 +65,7 @@ public final class Shrink {
     private final Consumer<String> progress;
     private final RunProcess process;
     private final FailureCheck check;
+    private final RunDirectory failedRun;
     private final Setup original;
     /** The original setup with only the faults that were active during the violation. */
     private final Setup activeFaultsOnly;
@@ -103,6 +104,7 @@ public final class Shrink {
                 .orElseThrow(
                         () -> new IllegalArgumentException(run.path() + " has no run.json, so it cannot be repeated"));
         this.directory = run.path().toAbsolutePath().resolve(DIRECTORY);
+        this.failedRun = run;
         this.budget = budget;
         this.progress = progress;
         this.process = new RunProcess(schism, directory);
@@ -397,9 +399,11 @@ public final class Shrink {
     /** Returns the steps to reproduce the failure, with the contribution of each fault. */
     private String steps() {
         FaultCatalog catalog = plugins.faults();
+        Optional<ConcreteFaults> concrete =
+                ConcreteFaults.find(smallest, anomaly, directory.resolve("runs"), failedRun);
         List<String> steps = new ArrayList<>();
         steps.add("Start " + Formats.count(smallest.number(Setup.NODES), "node") + " of "
-                + smallest.options().get("system")
+                + failedRun.readInfo().map(RunInfo::software).orElseThrow()
                 + (smallest.settings().isEmpty() ? "" : " with " + settings(smallest.settings())) + ".");
         steps.add("For " + smallest.options().get(Setup.TIME_LIMIT) + ", let "
                 + Formats.count(smallest.number(Setup.CONCURRENCY), "client") + " "
@@ -413,13 +417,16 @@ public final class Shrink {
         for (PlannedFault fault : smallest.faults()) {
             steps.add("At " + seconds(fault.at())
                     + (fault.hold().isZero() ? "" : ", for " + seconds(fault.hold())) + ": "
-                    + catalog.variant(fault.fault(), fault.variant()).summary()
+                    + concrete.map(found -> found.step(fault))
+                            .orElseGet(() -> catalog.variant(fault.fault(), fault.variant())
+                                    .summary())
                     + " " + describeRateWithout(fault));
         }
         StringBuilder text = new StringBuilder("# Steps to reproduce " + anomaly + "\n\n");
         for (int i = 0; i < steps.size(); i++) {
             text.append(i + 1).append(". ").append(steps.get(i)).append('\n');
         }
+        concrete.ifPresent(found -> text.append("\nNode names and roles are those of " + found.run() + ".\n"));
         return text.append(
                         "\nThis fails in " + check.describeRate(smallest) + ". Ranges are 95 % confidence intervals. ")
                 .append(String.format(

@@ -37,6 +37,7 @@ class ShrinkTest {
             done
             if [ $((clients % nodes)) != 0 ]; then echo "schism: concurrency must be a multiple of $nodes" >&2; exit 64; fi
             run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
+            if [ -d "$0.files" ]; then cp "$0.files"/* "$run"; fi
             verdict=valid
             if [ "$weak" ] && grep -q '"fault":"partition"' "$plan"; then verdict=invalid; fi
             sed "s/%s/$verdict/g" "$0.verdict" > "$run/verdict.json"
@@ -98,6 +99,26 @@ class ShrinkTest {
                         "read=default")
                 .contains(".control(\"--system ratis");
         assertThat(shrink.asBug("weak-reads", Map.of("read", "default"))).startsWith("No known-bug entry");
+    }
+
+    @Test
+    void namesTheNodesAndRolesOfAFailingTrial() throws IOException {
+        // The fake Schism copies these files into each run.
+        Path recorded = Files.createDirectories(directory.resolve("schism.files"));
+        Files.writeString(recorded.resolve("run.json"), "{\"system\": \"ratis\", \"nodes\": [\"n1\", \"n2\", \"n3\"]}");
+        Files.writeString(recorded.resolve("roles.jsonl"), """
+                {"time":0,"node":"n2","role":"follower","term":1}
+                {"time":5000000000,"node":"n2","role":"candidate","term":2}
+                """);
+        Files.writeString(recorded.resolve("faults.jsonl"), """
+                {"event":"begun","id":4,"time":4000000000,"fault":"partition","variant":"random-halves","name":"partition n2 | n1,n3",\
+                "targets":["n2"],"cut":[["n2","n1"],["n2","n3"],["n1","n2"],["n3","n2"]]}
+                """);
+
+        assertThat(shrink(Duration.ofMinutes(10)).run().orElseThrow())
+                .contains(
+                        "3. At 4.0 s, for 1.0 s: isolate follower n2. Without this fault",
+                        "Node names and roles are those of " + run.resolve("shrunk/runs"));
     }
 
     @Test
