@@ -24,9 +24,10 @@ import java.util.zip.ZipOutputStream;
 
 /** Serves the contents of the runs directory: directory listings, files, and runs as zip archives. */
 final class RunFiles {
-    /** The paths of pages that Schism writes: campaign pages, and reports of standalone, campaign and shrink runs. */
-    private static final Pattern GENERATED_PAGES = Pattern.compile("(campaigns|night)/[^/]+/(campaign|night)\\.html"
-            + "|((campaigns|night)/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/runs/[^/]+/[^/]+/)*report\\.html");
+    /** The paths of pages that Schism writes: campaign and tuning pages, and reports of standalone, campaign and shrink runs. */
+    private static final Pattern GENERATED_PAGES = Pattern.compile(
+            "(campaigns|night)/[^/]+/(campaign|night)\\.html|tune/[^/]+/tune\\.html"
+                    + "|((campaigns|night)/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/runs/[^/]+/[^/]+/)*report\\.html");
 
     private RunFiles() {}
 
@@ -155,7 +156,7 @@ final class RunFiles {
                         : String.format(Locale.ROOT, "%.1f MB", size / 1e6);
     }
 
-    private static String encode(String segment) {
+    static String encode(String segment) {
         return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
     }
 

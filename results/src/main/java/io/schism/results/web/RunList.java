@@ -23,22 +23,30 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Renders the list of runs, newest first, as HTML or JSON. */
+/** Renders the list of runs, newest first, as HTML or JSON. The page also lists campaigns and tuning results. */
 final class RunList {
     private static final int PAGE_SIZE = 100;
-    private static final int MAX_CAMPAIGNS = 7;
+
+    /** The number of campaigns, and of tuning results, that are listed unless the user asks for all. */
+    private static final int RECENT = 5;
+
     private static final Duration RUNNING_THRESHOLD = Duration.ofSeconds(10);
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private RunList() {}
 
-    static String html(List<RunSummary> runs, List<CampaignDirectory> campaigns, RequestTarget query) {
+    static String html(List<RunSummary> runs, Path root, RequestTarget query) {
         List<RunSummary> matching = matching(runs, query);
         int from = Math.min((query.page() - 1) * PAGE_SIZE, matching.size());
         int to = Math.min(from + PAGE_SIZE, matching.size());
+        int limit = query.first("all").isEmpty() ? RECENT : Integer.MAX_VALUE - 1;
+        List<CampaignDirectory> campaigns = CampaignDirectory.all(root);
+        List<TuningRow> tunings = TuningRow.newest(root, limit + 1);
         Model model = new Model(
-                campaigns.stream().limit(MAX_CAMPAIGNS).map(CampaignLink::of).toList(),
+                campaigns.stream().limit(limit).map(CampaignRow::of).toList(),
+                tunings.stream().limit(limit).toList(),
+                campaigns.size() > limit || tunings.size() > limit,
                 query.first("text"),
                 choices(List.of("valid", "invalid", "unknown", "none"), query.first("verdict")),
                 choices(names(runs, RunInfo::workload), query.first("workload")),
@@ -61,6 +69,8 @@ final class RunList {
             object.put("started", run.started().toString());
             object.put("workload", info == null ? null : info.workload());
             object.put("system", info == null ? null : info.system());
+            object.put("version", info == null ? null : info.versions().get("version"));
+            object.put("settings", info == null ? null : info.settings());
             object.put("environment", info == null ? null : info.environment());
             object.put("seed", info == null ? null : info.seed());
             object.put("verdict", verdict == null ? null : verdict.id());
@@ -84,10 +94,10 @@ final class RunList {
         return filter.isEmpty() || filter.equals(value);
     }
 
-    /** Returns the text that the search field matches: id, reason and command line. */
+    /** Returns the text that the search field matches: id, reason, version and command line. */
     private static String searchText(RunSummary run) {
         RunInfo info = run.info();
-        String command = info == null ? "" : String.join(" ", info.commandLine());
+        String command = info == null ? "" : info.software() + " " + String.join(" ", info.commandLine());
         return (run.id() + " " + run.reason() + " " + command).toLowerCase(Locale.ROOT);
     }
 
@@ -126,7 +136,8 @@ final class RunList {
                 run.id(),
                 CLOCK.format(run.started()),
                 info == null ? "?" : info.workload(),
-                info == null ? "?" : info.system() + ", " + info.environment(),
+                info == null ? "?" : info.software() + ", " + info.environment(),
+                info == null ? "" : info.describeSettings(),
                 info == null ? "?" : String.valueOf(info.seed()),
                 verdict == null ? "unknown" : verdict.id(),
                 glyph + " " + (verdict == null ? "none" : verdict.id()),
@@ -163,6 +174,7 @@ final class RunList {
             String started,
             String workload,
             String system,
+            String settings,
             String seed,
             String verdict,
             String chip,
@@ -170,7 +182,9 @@ final class RunList {
             boolean report) {}
 
     private record Model(
-            List<CampaignLink> campaigns,
+            List<CampaignRow> campaigns,
+            List<TuningRow> tunings,
+            boolean truncated,
             String text,
             List<Choice> verdicts,
             List<Choice> workloads,
@@ -180,14 +194,4 @@ final class RunList {
             String newer,
             String older,
             boolean none) {}
-
-    /** A campaign's name, and the path of its page relative to the runs directory. */
-    record CampaignLink(String name, String page) {
-        static CampaignLink of(CampaignDirectory campaign) {
-            Path page = campaign.page();
-            return new CampaignLink(
-                    campaign.day(),
-                    page.subpath(page.getNameCount() - 3, page.getNameCount()).toString());
-        }
-    }
 }

@@ -2,7 +2,6 @@ package io.schism.results.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.store.Json;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -110,8 +109,7 @@ public final class RunServer implements AutoCloseable {
         List<String> path = target.path();
         String first = path.isEmpty() ? "" : path.get(0);
         switch (first) {
-            case "" ->
-                HttpReply.html(exchange, RunList.html(store.list(), CampaignDirectory.all(store.root()), target));
+            case "" -> HttpReply.html(exchange, RunList.html(store.list(), store.root(), target));
             case "runs.json" -> HttpReply.json(exchange, Json.line(RunList.json(store.list(), target)));
             case "trend" -> HttpReply.html(exchange, Trend.of(store).html());
             case "trend.json" ->

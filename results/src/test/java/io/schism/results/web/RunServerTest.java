@@ -64,6 +64,36 @@ class RunServerTest {
     }
 
     @Test
+    void listsCampaignsAndTuningResultsWithVersionAndSettings() throws IOException {
+        Path campaign = Files.createDirectories(directory.resolve("runs/campaigns/2026-12-17"));
+        String line = """
+                {"number":%d,"target":"%s","started":"2026-12-17T20:00:00Z","verdict":"%s","anomaly":"%s",\
+                "explanation":{}}
+                """;
+        Files.writeString(
+                campaign.resolve("campaign.jsonl"),
+                line.formatted(0, "the canary", "invalid", "")
+                        + line.formatted(1, "store 1.2, local, read=stale", "invalid", "replay: stale-read")
+                        + line.formatted(2, "store 1.3, local", "valid", ""));
+        for (int day = 1; day <= 6; day++) {
+            Files.createDirectories(directory.resolve("runs/tune/2026120" + day));
+        }
+        Path tuning = directory.resolve("runs/tune/20261206");
+        Files.writeString(tuning.resolve("tune.html"), "<h1>Timeouts</h1>");
+        Files.writeString(tuning.resolve("tune.json"), """
+                {"verdict":"valid","reason":"Change to <300 ms/6 s>.","conditions":"store 1.2, 3 nodes"}""");
+        Files.writeString(directory.resolve("runs/tune/20261205/tune.json"), "{\"verdict\":\"val");
+
+        assertThat(get("/"))
+                .contains(">1 invalid<", ">1 valid<", "store 1.2, local, read&#x3D;stale", "replay: stale-read")
+                .contains("store 1.2, 3 nodes", "Change to &lt;300 ms/6 s&gt;.", "/runs/tune/20261206/tune.html")
+                .contains("no result: still running, or interrupted", "/?all=true")
+                .doesNotContain("the canary", "20261201");
+        assertThat(get("/?all=true")).contains("20261201");
+        assertThat(get("/runs/tune/20261206/tune.html")).contains("text/html");
+    }
+
+    @Test
     void listsRunsAndFiltersThem() throws IOException {
         assertThat(get("/")).contains(" 200 ", ID, "✗ invalid", "✓ valid", "1 to 2 of 2");
         assertThat(get("/?verdict=valid")).contains("✓ valid", "1 to 1 of 1").doesNotContain("✗ invalid");

@@ -55,7 +55,10 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path director
                         new FailoverTrials(check.conditions(), check.timeouts(), directory.resolve("check"), seed)) {
             measured = cluster.measure(way, check.pause(), MAX_FAILOVERS, budget, lost -> {});
         }
-        return report(check.evaluate(measured, forecast), new Observation(software, measured, forecast), out, json);
+        Result result = check.evaluate(measured, forecast);
+        CheckSummary.store(
+                directory, result, software + ", " + check.conditions().describe(check.timeouts()));
+        return report(result, new Observation(software, measured, forecast), out, json);
     }
 
     /** Returns the system's name and version, or throws a usage error if the system rejects the timeouts. */

@@ -33,7 +33,8 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
         if (!problems.isEmpty()) {
             return report(new Result(Verdict.INVALID, problems), null, out, json);
         }
-        progress.println("keeping leases of " + TuneCheck.software(check.conditions(), check.timeouts()) + " on "
+        String software = TuneCheck.software(check.conditions(), check.timeouts());
+        progress.println("keeping leases of " + software + " on "
                 + check.conditions().location() + " alive for " + Timeouts.format(budget) + "; " + directory);
         progress.flush();
         KeepAliveClients.Result measurement;
@@ -43,7 +44,9 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
                         check.conditions(), check.timeouts(), directory.resolve("session"), seed)) {
             measurement = clients.measure(way, check.session(), check.pause(), budget);
         }
-        return report(check.evaluate(measurement, seed), measurement, out, json);
+        Result result = check.evaluate(measurement, seed);
+        CheckSummary.store(directory, result, software + ", session timeout " + Timeouts.format(check.session()));
+        return report(result, measurement, out, json);
     }
 
     private int report(Result result, KeepAliveClients.@Nullable Result measurement, PrintWriter out, boolean json) {

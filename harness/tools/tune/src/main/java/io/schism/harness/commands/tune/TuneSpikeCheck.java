@@ -48,6 +48,7 @@ record TuneSpikeCheck(
         Advisor advisor = new Advisor(conditions, goals, Way.PAUSE, conditions.sync(), seed);
         StallForecast.Estimate predicted = elections(advisor, trial.duration());
         Check.Result result = trial.evaluate(elections(advisor, Duration.ofDays(1)));
+        CheckSummary.store(directory, result, software + ", " + conditions.describe(timeouts) + ", with fsync spikes");
         if (json) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             object.put("verdict", result.verdict().id());

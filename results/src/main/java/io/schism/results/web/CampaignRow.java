@@ -1,0 +1,51 @@
+package io.schism.results.web;
+
+import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.CampaignRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A campaign in the list of runs.
+ *
+ * @param directory its path relative to the runs directory, escaped for a URL
+ * @param page the file name of its page; empty if it has none yet
+ * @param targets the systems, with their versions and settings
+ * @param counts the number of runs by verdict, without the canary
+ * @param anomalies the distinct anomalies, separated by commas
+ */
+record CampaignRow(
+        String name, String directory, String page, List<String> targets, List<Count> counts, String anomalies) {
+    /** The number of runs with one verdict. */
+    record Count(String verdict, long runs) {}
+
+    static CampaignRow of(CampaignDirectory campaign) {
+        List<CampaignRun> runs =
+                campaign.runs().stream().filter(run -> !run.canary()).toList();
+        Map<String, Long> counts = runs.stream()
+                .collect(Collectors.groupingBy(
+                        run -> run.verdict() == null ? "unknown" : run.verdict().id(),
+                        TreeMap::new,
+                        Collectors.counting()));
+        Path path = campaign.path();
+        return new CampaignRow(
+                campaign.day(),
+                path.getName(path.getNameCount() - 2) + "/" + RunFiles.encode(campaign.day()),
+                Files.isRegularFile(campaign.page())
+                        ? String.valueOf(campaign.page().getFileName())
+                        : "",
+                runs.stream().map(CampaignRun::target).distinct().sorted().toList(),
+                counts.entrySet().stream()
+                        .map(count -> new Count(count.getKey(), count.getValue()))
+                        .toList(),
+                runs.stream()
+                        .map(CampaignRun::anomaly)
+                        .filter(anomaly -> !anomaly.isEmpty())
+                        .distinct()
+                        .collect(Collectors.joining(", ")));
+    }
+}
