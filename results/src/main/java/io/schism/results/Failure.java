@@ -65,6 +65,14 @@ public record Failure(String checker, String anomaly, String bug, long count, St
                 : new ArrayList<>(failures.values());
     }
 
+    /** Returns the failure of a run that most needs investigating: the first that no known bug explains, if any. */
+    public static Failure principal(List<Failure> failures) {
+        return failures.stream()
+                .filter(failure -> failure.bug.isEmpty())
+                .findFirst()
+                .orElseGet(() -> failures.get(0));
+    }
+
     /** Returns the evidence of a result and of all its parts. */
     public static Stream<Evidence> evidence(CheckResult result) {
         return Stream.concat(result.evidence().stream(), result.parts().stream().flatMap(Failure::evidence));

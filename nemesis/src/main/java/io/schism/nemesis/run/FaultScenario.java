@@ -145,6 +145,13 @@ public enum FaultScenario {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Returns whether these fault labels include the required steps of at least one scenario. */
+    public static boolean anyPossibleWith(List<String> labels) {
+        return Stream.of(values())
+                .anyMatch(scenario -> scenario.steps.stream()
+                        .allMatch(step -> !step.required || labels.contains(FaultLabel.of(step.fault, step.variant))));
+    }
+
     /** Returns the controls that any scenario needs. */
     public static Set<Control<?>> needs(FaultCatalog catalog) {
         return Stream.of(values())

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "campaigns";
     private static final String RUNS_FILE = "campaign.jsonl";
-    private static final String PAGE = "campaign.html";
+    static final String PAGE = "campaign.html";
 
     // The names that earlier releases used.
     private static final String LEGACY_DIRECTORY = "night";
@@ -267,7 +267,8 @@ public final class CampaignDirectory {
     public void write(CampaignReport report) {
         write(PAGE, report.html());
         write("summary.md", CampaignExports.markdown(report));
-        write("junit.xml", CampaignExports.junit(report));
+        write("junit.xml", CampaignJunit.of(report));
+        write("summary.json", CampaignExports.json(report));
         write("trend.jsonl", report.comparisons().lines());
         write("metrics.prom", CampaignExports.prometheus(report));
     }

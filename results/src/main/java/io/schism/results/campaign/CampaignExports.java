@@ -1,38 +1,47 @@
 package io.schism.results.campaign;
 
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.results.Assessment;
 import io.schism.results.report.Headline;
-import io.schism.results.report.JunitXml;
-import java.time.Duration;
+import io.schism.results.store.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Exports a campaign as a Markdown build summary, JUnit XML and Prometheus metrics. */
+/** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
 final class CampaignExports {
+    /** The verdicts in the order of their exit codes. */
+    private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
+
     private CampaignExports() {}
 
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
         StringBuilder text = new StringBuilder("## " + Headline.glyph(campaign.verdict()) + " Nightly campaign "
                 + campaign.day() + ": " + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
+        text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
+        campaign.assessment()
+                .rows()
+                .forEach(row -> text.append(
+                        "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
         if (!campaign.kinds().isEmpty()) {
-            text.append("\n| failure | frequency | repeat |\n| --- | --- | --- |\n");
+            text.append("\n| status | id | failure | frequency | repeat |\n| --- | --- | --- | --- | --- |\n");
             campaign.kinds()
-                    .forEach(kind -> text.append("| %s%s | %s | `%s` |\n"
+                    .forEach(kind -> text.append("| %s | %s | %s | %s | `%s` |\n"
                             .formatted(
+                                    kind.status(),
+                                    escapeMarkdown(kind.id()),
                                     escapeMarkdown(kind.heading()),
-                                    kind.bug().isEmpty()
-                                            ? ""
-                                            : " (" + (kind.accepted() ? "accepted " : "") + "known bug " + kind.bug()
-                                                    + ")",
-                                    kind.frequency(),
-                                    kind.command())));
+                                    escapeMarkdown(kind.frequency()),
+                                    kind.command().replaceAll("[`\\r\\n]", " ").replace("|", "\\|"))));
         }
+        campaign.staleEntries()
+                .forEach(entry -> text.append(
+                        "\n" + escapeMarkdown("Baseline entry " + entry.id() + " " + entry.note()) + ".\n"));
         if (!campaign.passing().isEmpty()) {
             text.append(
                     "\n| passed | runs | upper bound on the failure rate (95 % confidence) |\n| --- | --: | --: |\n");
@@ -41,41 +50,83 @@ final class CampaignExports {
                             .formatted(line.workload(), escapeMarkdown(line.target()), line.passed(), line.bound())));
         }
         campaign.comparisons().changes().forEach(change -> text.append("\n" + escapeMarkdown(change) + "\n"));
-        return text.append("\n" + escapeMarkdown(campaign.coverage()) + "\n").toString();
+        return text.append("\n" + escapeMarkdown(campaign.scope().coverage()) + "\n")
+                .toString();
     }
 
-    /** Returns all runs as JUnit XML. A canary (a run with a seeded bug) counts as passed if its verdict is invalid. */
-    static String junit(CampaignReport campaign) {
-        List<JunitXml.Case> cases = new ArrayList<>();
-        Set<String> accepted = campaign.kinds().stream()
-                .filter(FailureKind::accepted)
-                .map(kind -> kind.representative().kind())
-                .collect(Collectors.toSet());
-        for (CampaignRun run : campaign.runs()) {
-            cases.add(new JunitXml.Case(
-                    "schism." + run.target().replace('.', '_').replace(", ", "."),
-                    run.workload() + ", " + String.join("+", run.faults()),
-                    run.duration(),
-                    accepted.contains(run.kind()) ? Verdict.VALID : run.hasFailure() ? Verdict.INVALID : run.verdict(),
-                    run.reason(),
-                    (accepted.contains(run.kind())
-                                    ? "Only the known bug " + run.explanation().bug()
-                                            + " occurred, and it is accepted.\n"
-                                    : "")
-                            + CampaignReport.command(run)));
+    /** Returns the failures, the notes on the baseline, the verdict and the three results, as plain text. */
+    static List<String> console(CampaignReport campaign) {
+        List<String> lines = new ArrayList<>();
+        for (FailureKind kind : campaign.rejected()) {
+            lines.add(kind.status().toUpperCase(Locale.ROOT) + "  " + kind.id() + "  " + kind.heading());
+            lines.add("        " + kind.reason());
+            lines.add("        " + kind.frequency());
+            lines.add("repeat  " + kind.command());
+            lines.add("accept  " + kind.acceptCommand());
+            lines.add("");
         }
-        campaign.missing()
-                .ifPresent(reason -> cases.add(
-                        new JunitXml.Case("schism", "campaign completed", Duration.ZERO, Verdict.UNKNOWN, reason, "")));
-        cases.add(new JunitXml.Case(
-                "schism",
-                "canary",
-                Duration.ZERO,
-                campaign.canaryDetected() ? Verdict.VALID : Verdict.UNKNOWN,
-                campaign.canary(),
-                ""));
-        return JunitXml.of("schism nightly " + campaign.day(), cases);
+        int notesFrom = lines.size();
+        campaign.accepted()
+                .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", in "
+                        + Formats.count(kind.times(), "run")));
+        campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
+        if (lines.size() > notesFrom) {
+            lines.add("");
+        }
+        lines.add(campaign.verdict().id().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
+        campaign.assessment()
+                .rows()
+                .forEach(
+                        row -> lines.add("        %-12s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
+        return lines;
     }
+
+    /** Returns {@code summary.json}. */
+    static String json(CampaignReport campaign) {
+        List<FailureSummary> failures = campaign.kinds().stream()
+                .map(kind -> new FailureSummary(
+                        kind.id(),
+                        kind.status(),
+                        kind.representative().target(),
+                        kind.failure().checker(),
+                        kind.failure().anomaly(),
+                        kind.bug(),
+                        kind.times(),
+                        kind.reason(),
+                        kind.report(),
+                        kind.command()))
+                .toList();
+        return Json.indented(new Summary(
+                        campaign.verdict(),
+                        campaign.reason(),
+                        campaign.day(),
+                        campaign.assessment(),
+                        failures,
+                        campaign.staleEntries(),
+                        campaign.scope().leftOut()))
+                + "\n";
+    }
+
+    private record Summary(
+            Verdict verdict,
+            String reason,
+            String name,
+            Assessment results,
+            List<FailureSummary> failures,
+            List<CampaignReport.StaleEntry> staleEntries,
+            List<Scope.LeftOut> leftOut) {}
+
+    private record FailureSummary(
+            String id,
+            String status,
+            String target,
+            String checker,
+            String anomaly,
+            String bug,
+            long runs,
+            String message,
+            String report,
+            String repeat) {}
 
     /**
      * Returns metrics in the Prometheus text format, for the node exporter's textfile collector.
@@ -85,25 +136,28 @@ final class CampaignExports {
     static String prometheus(CampaignReport campaign) {
         StringBuilder text = new StringBuilder();
         metric(text, "verdict", "Verdict of the campaign: 0 valid, 1 invalid, 2 unknown.");
-        int verdict = campaign.verdict() == Verdict.VALID ? 0 : campaign.verdict() == Verdict.INVALID ? 1 : 2;
+        int verdict = VERDICT_VALUES.indexOf(campaign.verdict().id());
         text.append("schism_campaign_verdict ").append(verdict).append('\n');
         metric(text, "runs", "Runs by verdict; failed means that the run ended without a verdict.");
         Map<String, Long> runsByVerdict = campaign.runs().stream()
                 .collect(Collectors.groupingBy(CampaignRun::status, TreeMap::new, Collectors.counting()));
         runsByVerdict.forEach(
                 (word, runs) -> text.append("schism_campaign_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
-        metric(
-                text,
-                "failure_kinds",
-                "Kinds of failure; new means neither a known bug nor seen in an earlier campaign.");
-        long newKinds = campaign.kinds().stream()
-                .filter(kind -> kind.isNew() && kind.bug().isEmpty())
-                .count();
-        text.append("schism_campaign_failure_kinds{new=\"true\"} %d\nschism_campaign_failure_kinds{new=\"false\"} %d\n"
-                .formatted(newKinds, campaign.kinds().size() - newKinds));
+        metric(text, "result", "Verdict of each separate result: 0 valid, 1 invalid, 2 unknown.");
+        campaign.assessment()
+                .rows()
+                .forEach(row -> text.append("schism_campaign_result{result=\"%s\"} %d\n"
+                        .formatted(row.name(), VERDICT_VALUES.indexOf(row.verdict()))));
+        metric(text, "failure_kinds", "Kinds of failure by status; all but the accepted ones fail the campaign.");
+        for (String status : List.of("new", "recurring", "expired", "accepted")) {
+            long kinds = campaign.kinds().stream()
+                    .filter(kind -> kind.status().equals(status))
+                    .count();
+            text.append("schism_campaign_failure_kinds{status=\"%s\"} %d\n".formatted(status, kinds));
+        }
         metric(text, "canary_detected", "1 if the canary's seeded bug was detected, otherwise 0.");
         text.append("schism_campaign_canary_detected ")
-                .append(campaign.canaryDetected() ? 1 : 0)
+                .append(campaign.completeness().canaryDetected() ? 1 : 0)
                 .append('\n');
         metric(
                 text,

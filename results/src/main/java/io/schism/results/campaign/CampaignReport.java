@@ -2,9 +2,14 @@ package io.schism.results.campaign;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.results.Assessment;
+import io.schism.results.Assessment.Result;
+import io.schism.results.Failure;
+import io.schism.results.metrics.Limits;
 import io.schism.results.page.Page;
 import io.schism.results.report.CommandLine;
 import io.schism.results.report.Headline;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -13,14 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.statistics.distribution.BetaDistribution;
 
 /**
- * The overall verdict of a campaign (the runs made by {@code nightly}), with equivalent failures grouped. Immutable.
+ * The verdict of a campaign (the runs made by {@code nightly}), with its failures grouped and compared with the
+ * baseline. Immutable.
  */
 public final class CampaignReport {
     private static final DateTimeFormatter CLOCK =
@@ -31,47 +36,46 @@ public final class CampaignReport {
     private final String day;
     private final List<CampaignRun> all;
     private final List<CampaignRun> runs;
-    private final List<CampaignRun> canaries;
+    private final Gate gate;
+    private final Map<String, List<String>> sightings;
     private final List<FailureKind> kinds;
-    private final String coverage;
-    private final Optional<String> missing;
+    private final Scope scope;
+    private final Completeness completeness;
     private final Comparisons comparisons;
+    private final CampaignTrend trend;
 
-    /**
-     * Creates the report.
-     *
-     * @param earlier the earlier campaigns
-     * @param coverage a sentence on how much of the test matrix was covered
-     * @param missing a description of any missing runs, which prevent a valid verdict
-     * @param accepted the known bugs that do not make the campaign invalid
-     */
-    public CampaignReport(
-            CampaignDirectory campaign,
-            EarlierCampaigns earlier,
-            String coverage,
-            Optional<String> missing,
-            List<String> accepted) {
+    /** Creates the report of the runs that are now in the campaign's directory. */
+    public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, Scope scope, Gate gate) {
         this.day = campaign.day();
         this.all = campaign.runs();
         this.runs = all.stream().filter(run -> !run.canary()).toList();
-        this.canaries = all.stream().filter(CampaignRun::canary).toList();
-        this.coverage = coverage;
-        this.missing = missing;
-        this.kinds = FailureKind.of(campaign.path(), runs, earlier.firstSeen(), accepted);
+        this.gate = gate;
+        this.sightings = earlier.sightings();
+        this.scope = scope;
+        this.completeness = new Completeness(all, scope.missing(), gate.maxUnknown());
+        this.kinds = FailureKind.of(campaign.path(), runs, sightings, gate);
         this.comparisons = new Comparisons(day, all, earlier);
+        this.trend = CampaignTrend.of(new EarlierCampaigns.Campaign(day, all), earlier);
     }
 
     /**
-     * Returns one run to shrink for each failure kind that is new in this campaign, matches no known bug, and has not
-     * been shrunk yet.
+     * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
+     * nor a known bug, and has not been shrunk yet.
      */
-    public List<CampaignRun> toShrink() {
-        return kinds.stream()
-                .filter(kind ->
-                        kind.isNew() && kind.bug().isEmpty() && kind.steps().isEmpty())
-                .map(FailureKind::representative)
-                .filter(run -> run.verdict() == Verdict.INVALID)
-                .toList();
+    public Map<String, CampaignRun> toShrink() {
+        Map<String, CampaignRun> selected = new LinkedHashMap<>();
+        for (FailureKind kind : rejected()) {
+            if (kind.isNew()
+                    && kind.bug().isEmpty()
+                    && kind.steps().isEmpty()
+                    && !kind.failure().exceedsLimit()) {
+                Stream.concat(Stream.of(kind.representative()), runs.stream())
+                        .filter(run -> run.hasFailure() && FailureKind.isShrunkFor(run, kind.id()))
+                        .findFirst()
+                        .ifPresent(run -> selected.put(kind.id(), run));
+            }
+        }
+        return selected;
     }
 
     static String command(CampaignRun run) {
@@ -83,33 +87,108 @@ public final class CampaignReport {
     }
 
     /**
-     * Returns invalid if there is a failure other than an accepted known bug. Otherwise returns unknown if a run was
-     * inconclusive or is missing, or if the canary's seeded bug was not detected, and valid in all other cases.
+     * Returns invalid if a failure is not accepted by the baseline, or else unknown if the campaign is incomplete, or
+     * else valid.
      */
     public Verdict verdict() {
-        if (kinds.stream().anyMatch(kind -> !kind.accepted())) {
-            return Verdict.INVALID;
+        return assessment().verdict();
+    }
+
+    /** Returns the three separate results. */
+    public Assessment assessment() {
+        List<FailureKind> violations =
+                kinds.stream().filter(kind -> !kind.failure().exceedsLimit()).toList();
+        List<FailureKind> exceeded =
+                kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
+        Result complete = completeness.result();
+        Result safety = result(violations, "violation", "no violations");
+        if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
+            safety = new Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
         }
-        return runs.isEmpty()
-                        || missing.isPresent()
-                        || !canaryDetected()
-                        || !inconclusive().isEmpty()
-                ? Verdict.UNKNOWN
-                : Verdict.VALID;
+        boolean limited = runs.stream().anyMatch(CampaignReport::hasLimits);
+        return new Assessment(
+                safety,
+                result(exceeded, "exceeded limit", limited ? "no limit was exceeded" : "no run had limits"),
+                complete);
     }
 
-    /** Returns whether the canary's seeded bug was detected on every machine that took part in the campaign. */
-    boolean canaryDetected() {
-        Map<String, List<CampaignRun>> machines = canaries.stream().collect(Collectors.groupingBy(CampaignRun::target));
-        return !machines.isEmpty()
-                && machines.values().stream()
-                        .allMatch(group -> group.stream().anyMatch(run -> run.verdict() == Verdict.INVALID));
+    static boolean hasLimits(CampaignRun run) {
+        return Limits.OPTIONS.stream().anyMatch(option -> run.arguments().contains("--" + option))
+                || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
 
-    private List<CampaignRun> inconclusive() {
-        return runs.stream()
-                .filter(run -> run.verdict() == null || run.verdict() == Verdict.UNKNOWN)
-                .toList();
+    private static Result result(List<FailureKind> found, String noun, String none) {
+        long accepted = found.stream().filter(FailureKind::accepted).count();
+        long rejected = found.size() - accepted;
+        if (rejected > 0) {
+            return new Result(
+                    Verdict.INVALID,
+                    Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
+                            + (accepted == 0 ? "" : ", " + accepted + " accepted"));
+        }
+        return new Result(
+                Verdict.VALID,
+                accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun);
+    }
+
+    /** Returns the failures that the baseline does not accept, most urgent first. */
+    List<FailureKind> rejected() {
+        return kinds.stream().filter(kind -> !kind.accepted()).toList();
+    }
+
+    List<FailureKind> accepted() {
+        return kinds.stream().filter(FailureKind::accepted).toList();
+    }
+
+    /**
+     * An entry of the baseline that needs attention.
+     *
+     * @param status {@code expired} or {@code unused}
+     */
+    record StaleEntry(String id, String status, String note, String reason) {}
+
+    /** Returns the user's entries whose failure did not occur, and all entries that have expired. */
+    List<StaleEntry> staleEntries() {
+        List<StaleEntry> stale = new ArrayList<>();
+        for (Baseline.Entry entry : gate.baseline().entries()) {
+            boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()));
+            List<String> seen = sightings.getOrDefault(entry.id(), List.of());
+            String absence = "did not occur"
+                    + (seen.isEmpty()
+                            ? ", here or in an earlier campaign"
+                            : "; last seen in campaign " + seen.get(seen.size() - 1));
+            if (entry.expired(gate.today())) {
+                String note = "expired on " + entry.until() + " and " + (occurred ? "still occurs" : absence);
+                stale.add(new StaleEntry(entry.id(), "expired", note, entry.reason()));
+            } else if (!occurred && !entry.builtin()) {
+                stale.add(new StaleEntry(entry.id(), "unused", absence, entry.reason()));
+            }
+        }
+        return stale;
+    }
+
+    /** Returns when the first run started, or the current time if there is none. */
+    Instant started() {
+        return all.stream()
+                .map(CampaignRun::started)
+                .min(Comparator.naturalOrder())
+                .orElseGet(Instant::now);
+    }
+
+    Gate gate() {
+        return gate;
+    }
+
+    Scope scope() {
+        return scope;
+    }
+
+    Completeness completeness() {
+        return completeness;
+    }
+
+    CampaignTrend trend() {
+        return trend;
     }
 
     String day() {
@@ -129,61 +208,31 @@ public final class CampaignReport {
         return comparisons;
     }
 
-    String coverage() {
-        return coverage;
-    }
-
-    /** Returns the reason for the verdict. */
+    /** Returns the reason for the verdict, in one line. */
     public String reason() {
         List<String> clauses = new ArrayList<>();
-        List<FailureKind> unaccepted =
-                kinds.stream().filter(kind -> !kind.accepted()).toList();
-        long newKinds = unaccepted.stream()
-                .filter(kind -> kind.isNew() && kind.bug().isEmpty())
-                .count();
+        List<FailureKind> rejected = rejected();
         String all = Formats.count(runs.size(), "run");
-        if (unaccepted.isEmpty()) {
-            missing.ifPresent(clauses::add);
+        if (!rejected.isEmpty()) {
+            clauses.add(Formats.count(rejected.size(), "kind") + " of failure in " + all
+                    + (rejected.size() == 1 ? " is" : " are") + " not in the baseline");
         }
-        if (runs.isEmpty()) {
-            clauses.add("nothing was tested");
-        } else if (kinds.isEmpty()) {
-            clauses.add("no failures in " + all);
-        } else if (unaccepted.isEmpty()) {
-            clauses.add("only accepted known bugs (" + bugs(kinds) + ") occurred in " + all);
-        } else {
-            clauses.add(Formats.count(unaccepted.size(), "kind") + " of failure in " + all + ", " + newKinds
-                    + " new in this campaign"
-                    + (bugs(unaccepted).isEmpty() ? "" : "; known bugs: " + bugs(unaccepted)));
+        Result complete = completeness.result();
+        if (complete.verdict() != Verdict.VALID) {
+            clauses.add(complete.reason());
         }
-        if (!canaryDetected()) {
-            clauses.add("the canary's stale reads were not detected, so this campaign may miss bugs"
-                    + canaries.stream()
-                            .filter(run -> run.verdict() == null || run.verdict() == Verdict.UNKNOWN)
-                            .findFirst()
-                            .map(run -> " (it was " + run.status() + ": " + run.reason() + ")")
-                            .orElse(""));
+        if (rejected.isEmpty() && !runs.isEmpty()) {
+            clauses.add((kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
         }
-        if (!inconclusive().isEmpty()) {
-            clauses.add(Formats.count(inconclusive().size(), "run") + " inconclusive");
-        }
-        if (!unaccepted.isEmpty()) {
-            missing.ifPresent(clauses::add);
+        if (complete.verdict() == Verdict.VALID && !completeness.unknown().isEmpty()) {
+            clauses.add(complete.reason());
         }
         return String.join("; ", clauses);
     }
 
-    private static String bugs(List<FailureKind> kinds) {
-        return kinds.stream()
-                .map(FailureKind::bug)
-                .filter(bug -> !bug.isEmpty())
-                .distinct()
-                .collect(Collectors.joining(", "));
-    }
-
-    /** Describes the planned runs that are missing from the campaign, if any. */
-    Optional<String> missing() {
-        return missing;
+    /** Returns the lines that end the console output: the failures, the verdict and the three results. */
+    public List<String> consoleLines() {
+        return CampaignExports.console(this);
     }
 
     /** Returns one row for each combination of workload and target that had no failures. */
@@ -226,24 +275,6 @@ public final class CampaignReport {
         }
     }
 
-    /** Inconclusive runs with the same reason. */
-    record InconclusiveGroup(String reason, long count, String target, String report) {}
-
-    List<InconclusiveGroup> inconclusiveGroups() {
-        // Ignore the numbers in a reason, so that reasons that differ only in those fall into one group.
-        Function<CampaignRun, String> groupKey = run -> run.reason().replaceAll("\\d[\\d.,]*", "#");
-        Map<String, List<CampaignRun>> groups = inconclusive().stream()
-                .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));
-        return groups.values().stream()
-                .map(group -> new InconclusiveGroup(
-                        group.get(0).status() + ": " + group.get(0).reason(),
-                        group.size(),
-                        group.get(0).workload() + " on " + group.get(0).target(),
-                        report(group.get(0))))
-                .sorted(Comparator.comparingLong(InconclusiveGroup::count).reversed())
-                .toList();
-    }
-
     /** A coverage condition, with its total count and the number of runs in which it occurred. */
     record CoverageRow(String item, long count, long runs) {}
 
@@ -273,13 +304,16 @@ public final class CampaignReport {
             String duration,
             String reason,
             String report) {
-        static Line of(CampaignRun run) {
+        static Line of(CampaignRun run, Gate gate) {
+            String status = gate.status(run);
             return new Line(
                     CLOCK.format(run.started()),
-                    run.status(),
-                    run.status().equals("found")
-                            ? "valid"
-                            : run.verdict() == null || run.canary() ? "unknown" : run.status(),
+                    status,
+                    switch (status) {
+                        case "valid", "found", "accepted" -> "valid";
+                        case "invalid" -> "invalid";
+                        default -> "unknown";
+                    },
                     run.canary() ? run.target() : run.workload() + " on " + run.target(),
                     String.join(", ", run.faults()),
                     Formats.duration(run.duration().toNanos()),
@@ -302,16 +336,6 @@ public final class CampaignReport {
     }
 
     List<Line> lines() {
-        return all.stream().map(Line::of).toList();
-    }
-
-    String canary() {
-        if (canaries.isEmpty()) {
-            return "No canary has run yet.";
-        }
-        return "The canary run lets nodes serve reads from local state, to verify that the campaign can detect bugs."
-                + (canaryDetected()
-                        ? " Its stale reads were detected, as expected."
-                        : " Its stale reads were not detected in " + Formats.count(canaries.size(), "attempt") + ".");
+        return all.stream().map(run -> Line.of(run, gate)).toList();
     }
 }

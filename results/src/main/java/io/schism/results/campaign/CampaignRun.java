@@ -11,6 +11,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.schedule.Aliases;
+import io.schism.results.Failure;
 import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.metrics.AvailabilityMetrics;
 import io.schism.results.metrics.StatisticsMetrics;
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * @param milliseconds the duration, including setup and checking
  * @param verdict the verdict, or null if the run ended without one
  * @param reason the reason for the verdict, or the error
- * @param anomaly the checker and anomaly ({@code replay: stale-read}) or the exceeded limit ({@code limit: p99}); empty
- *     if there is neither
+ * @param failures the violations and exceeded limits, by kind; never empty if the run is invalid
+ * @param incomplete why the run is inconclusive; empty if it is not. An invalid run can also be inconclusive.
  * @param directory the run directory, relative to the campaign's; empty if there is none
  * @param metrics the metrics to compare across campaigns; see {@link #metrics(CheckResult)}
  * @param verifiedFaults the requested faults that were verified
@@ -60,7 +61,8 @@ public record CampaignRun(
         @Nullable Verdict verdict,
 
         String reason,
-        String anomaly,
+        List<Failure> failures,
+        String incomplete,
         String directory,
         @JsonProperty("metrics") Map<String, Double> metrics,
         @JsonProperty("verifiedFaults") List<String> verifiedFaults,
@@ -108,6 +110,12 @@ public record CampaignRun(
         faults = faults.stream().map(Aliases::faults).toList();
         arguments = Aliases.commandLine(arguments);
         Objects.requireNonNull(started, "started");
+        failures = verdict == Verdict.INVALID && failures.isEmpty()
+                ? List.of(new Failure("run", "", "", 1, reason))
+                : List.copyOf(failures);
+        if (incomplete.isEmpty() && (verdict == null || verdict == Verdict.UNKNOWN)) {
+            incomplete = reason.isEmpty() ? "no reason was recorded" : reason;
+        }
         metrics = Map.copyOf(metrics);
         verifiedFaults = verifiedFaults.stream().map(Aliases::faults).toList();
         Objects.requireNonNull(explanation, "explanation");
@@ -125,7 +133,8 @@ public record CampaignRun(
                 milliseconds,
                 verdict,
                 reason,
-                anomaly,
+                failures,
+                incomplete,
                 otherDirectory,
                 metrics,
                 verifiedFaults,
@@ -145,7 +154,22 @@ public record CampaignRun(
      * Returns whether the run violated a guarantee or exceeded a limit, such as one on p99 latency. False for a canary.
      */
     public boolean hasFailure() {
-        return !anomaly.isEmpty() && !canary();
+        return !failures.isEmpty() && !canary();
+    }
+
+    /** Returns whether part of the run was not tested or could not be decided, whatever its other results. */
+    public boolean inconclusive() {
+        return !incomplete.isEmpty();
+    }
+
+    /** Returns the {@link Fingerprint}s of the run's failures; none for a canary. */
+    public List<String> fingerprints() {
+        return canary()
+                ? List.of()
+                : failures.stream()
+                        .map(failure -> Fingerprint.of(target, failure))
+                        .distinct()
+                        .toList();
     }
 
     /** Extracts the metrics to compare across campaigns from a run's result. */
@@ -215,10 +239,5 @@ public record CampaignRun(
         public @Nullable Verdict convert(String status) {
             return status.equals(FAILED) ? null : Verdict.valueOf(status.toUpperCase(Locale.ROOT));
         }
-    }
-
-    /** Returns the key that groups equivalent failures: target, checker, anomaly and known bug. */
-    public String kind() {
-        return target + ", " + anomaly + (explanation.bug().isEmpty() ? "" : ", " + explanation.bug());
     }
 }

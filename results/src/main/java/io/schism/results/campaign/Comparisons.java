@@ -53,11 +53,11 @@ final class Comparisons {
             this.factor = factor;
         }
 
-        private String format(double value) {
+        String format(double value) {
             return this == RATE ? Formats.rate(value) : Formats.millis(value);
         }
 
-        private double[] of(List<CampaignRun> runs) {
+        double[] of(List<CampaignRun> runs) {
             return runs.stream()
                     .mapToDouble(run -> run.metrics().getOrDefault(key, Double.NaN))
                     .filter(metric -> !Double.isNaN(metric))
@@ -158,7 +158,7 @@ final class Comparisons {
         });
     }
 
-    private static Map<String, List<CampaignRun>> grouped(List<CampaignRun> runs) {
+    static Map<String, List<CampaignRun>> grouped(List<CampaignRun> runs) {
         return runs.stream()
                 .filter(run -> !run.canary())
                 .collect(Collectors.groupingBy(

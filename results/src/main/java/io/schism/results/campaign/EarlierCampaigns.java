@@ -1,10 +1,11 @@
 package io.schism.results.campaign;
 
-import io.schism.checkers.Verdict;
+import io.schism.results.metrics.Limits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
@@ -43,30 +44,34 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
         return campaigns.stream().flatMap(campaign -> campaign.runs().stream()).toList();
     }
 
-    /** Returns one failing run per failure kind, newest first. Omits kinds for which a rerun has since passed. */
+    /** Returns the latest run with each kind of failure, newest first. Omits kinds that a rerun has since lacked. */
     public List<CampaignRun> unresolvedFailures() {
-        Map<String, CampaignRun> open = new LinkedHashMap<>();
-        Map<List<String>, String> kinds = new HashMap<>();
+        Map<List<String>, CampaignRun> open = new LinkedHashMap<>();
         for (CampaignRun run : runs()) {
-            if (run.hasFailure()) {
-                kinds.put(run.arguments(), run.kind());
-                open.remove(run.kind());
-                open.put(run.kind(), run);
-            } else if (run.verdict() == Verdict.VALID) {
-                open.remove(kinds.getOrDefault(run.arguments(), ""));
+            if (!run.inconclusive()) {
+                List<String> arguments = Limits.NONE.applyTo(run.arguments());
+                open.values()
+                        .removeIf(failed ->
+                                Limits.NONE.applyTo(failed.arguments()).equals(arguments));
+            }
+            for (String id : run.fingerprints()) {
+                open.remove(List.of(run.target(), id));
+                open.put(List.of(run.target(), id), run);
             }
         }
-        List<CampaignRun> newest = new ArrayList<>(open.values());
+        List<CampaignRun> newest = new ArrayList<>(new LinkedHashSet<>(open.values()));
         Collections.reverse(newest);
         return newest;
     }
 
-    /** Maps each failure kind to the day of the first campaign that found it. */
-    Map<String, String> firstSeen() {
-        Map<String, String> first = new LinkedHashMap<>();
+    /** Maps each {@link Fingerprint} to the names of the campaigns that found it, oldest first. */
+    Map<String, List<String>> sightings() {
+        Map<String, List<String>> seen = new HashMap<>();
         campaigns.forEach(campaign -> campaign.runs().stream()
-                .filter(CampaignRun::hasFailure)
-                .forEach(run -> first.putIfAbsent(run.kind(), campaign.day())));
-        return first;
+                .flatMap(run -> run.fingerprints().stream())
+                .distinct()
+                .forEach(
+                        id -> seen.computeIfAbsent(id, key -> new ArrayList<>()).add(campaign.day())));
+        return seen;
     }
 }

@@ -1,6 +1,8 @@
 package io.schism.results.campaign;
 
 import io.schism.checkers.Formats;
+import io.schism.results.Failure;
+import io.schism.results.report.CommandLine;
 import io.schism.results.report.SvgImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,21 +12,27 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A group of runs that failed with the same anomaly on the same target.
+ * The failures of a campaign that have the same fingerprint and target.
  *
- * @param representative the representative run: preferably one with a known cause and few faults
+ * @param id the {@link Fingerprint}
+ * @param failure the failure in the representative run
+ * @param representative the representative run: preferably one whose report is about this failure, with a known cause
+ *     and few faults
  * @param workloads the workloads of the failing runs
  * @param times the number of failing runs
  * @param totalRuns the number of all runs of these workloads on this target
- * @param before the day of the first campaign that found this failure, or empty if it is new in this campaign
+ * @param before the first campaign that found this failure, or empty if it is new in this campaign
  * @param steps the steps to reproduce the failure manually, or empty
- * @param picture the representative run's diagram as a data URI, or empty
- * @param accepted whether the failure is a known bug that does not make the campaign invalid
+ * @param picture the diagram of the violation as a data URI, or empty
+ * @param entry the entry in the baseline, which may have expired; null if there is none
+ * @param accepted whether the baseline accepts the failure
  */
 record FailureKind(
+        String id,
+        Failure failure,
         CampaignRun representative,
         List<String> workloads,
         long times,
@@ -32,23 +40,37 @@ record FailureKind(
         String before,
         String steps,
         String picture,
+        Baseline.@Nullable Entry entry,
         boolean accepted) {
     /** The file with reproduction steps that {@code schism shrink} writes, relative to a run directory. */
     private static final String STEPS = "shrunk/steps.md";
 
     private static final String PICTURE = "picture.svg";
 
-    /** Groups the failing runs by kind. New kinds that match no known bug come first, and accepted known bugs last. */
+    /** Puts violations before exceeded limits, unexplained before known bugs, new before old, and accepted last. */
+    private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
+            .thenComparing(kind -> kind.failure.exceedsLimit())
+            .thenComparing(kind -> !kind.bug().isEmpty())
+            .thenComparing(kind -> !kind.isNew())
+            .thenComparing(Comparator.comparingLong(FailureKind::times).reversed());
+
+    /**
+     * Groups the failures of the runs, most urgent first.
+     *
+     * @param sightings the earlier campaigns that found each fingerprint
+     */
     static List<FailureKind> of(
-            Path directory, List<CampaignRun> runs, Map<String, String> firstSeen, List<String> accepted) {
-        Map<String, List<CampaignRun>> failures = runs.stream()
-                .filter(CampaignRun::hasFailure)
-                .collect(Collectors.groupingBy(CampaignRun::kind, LinkedHashMap::new, Collectors.toList()));
+            Path directory, List<CampaignRun> runs, Map<String, List<String>> sightings, Gate gate) {
+        Map<List<String>, List<CampaignRun>> groups = new LinkedHashMap<>();
+        runs.forEach(run -> run.fingerprints()
+                .forEach(id -> groups.computeIfAbsent(List.of(id, run.target()), key -> new ArrayList<>())
+                        .add(run)));
         List<FailureKind> kinds = new ArrayList<>();
-        failures.forEach((kind, group) -> {
+        groups.forEach((key, group) -> {
+            String id = key.get(0);
             CampaignRun representative = group.stream()
-                    .min(Comparator.comparing((CampaignRun run) ->
-                                    run.explanation().cause().isEmpty())
+                    .min(Comparator.comparing((CampaignRun run) -> !leads(run, id))
+                            .thenComparing(run -> run.explanation().cause().isEmpty())
                             .thenComparing(run -> run.faults().size())
                             .thenComparing(CampaignRun::duration))
                     .orElseThrow();
@@ -61,20 +83,36 @@ record FailureKind(
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
             kinds.add(new FailureKind(
+                    id,
+                    representative.failures().stream()
+                            .filter(failure -> Fingerprint.of(representative.target(), failure)
+                                    .equals(id))
+                            .findFirst()
+                            .orElseThrow(),
                     representative,
                     workloads,
                     group.size(),
                     totalRuns,
-                    firstSeen.getOrDefault(kind, ""),
-                    steps(directory, group),
-                    picture(directory, representative),
-                    accepted.contains(representative.explanation().bug())));
+                    sightings.getOrDefault(id, List.of("")).get(0),
+                    steps(
+                            directory,
+                            group.stream().filter(run -> isShrunkFor(run, id)).toList()),
+                    leads(representative, id) ? picture(directory, representative) : "",
+                    gate.baseline().find(id).orElse(null),
+                    gate.accepts(id)));
         });
-        kinds.sort(Comparator.comparing(FailureKind::accepted)
-                .thenComparing(kind -> !kind.bug().isEmpty())
-                .thenComparing(kind -> !kind.isNew())
-                .thenComparing(Comparator.comparingLong(FailureKind::times).reversed()));
+        kinds.sort(URGENCY);
         return kinds;
+    }
+
+    /** Returns whether this is the run's first failure, which its diagram and cause are about. */
+    private static boolean leads(CampaignRun run, String id) {
+        return run.fingerprints().get(0).equals(id);
+    }
+
+    /** Returns whether this is the failure that shrinking the run reproduces. */
+    static boolean isShrunkFor(CampaignRun run, String id) {
+        return Fingerprint.of(run.target(), Failure.principal(run.failures())).equals(id);
     }
 
     boolean isNew() {
@@ -83,40 +121,65 @@ record FailureKind(
 
     /** Returns the id of the matching known bug, or an empty string. */
     String bug() {
-        return representative.explanation().bug();
+        return failure.bug();
     }
 
     String cause() {
-        return representative.explanation().cause();
+        return leads(representative, id) && !failure.exceedsLimit()
+                ? representative.explanation().cause()
+                : "";
     }
 
     /** Describes the known bug and its workaround. */
     String knownBugNote() {
         CampaignRun.Explanation known = representative.explanation();
-        return "This is the known bug " + known.bug() + (accepted ? ", which nightly.yaml accepts" : "") + ": "
-                + known.reason() + ". To avoid it, " + known.workaround() + ". See docs/reference/bugs.md#"
-                + known.bug() + ".";
+        return "This is the known bug " + bug()
+                + (known.bug().equals(bug()) ? ": " + known.reason() + ". To avoid it, " + known.workaround() : "")
+                + ". See docs/reference/bugs.md#" + bug() + ".";
+    }
+
+    /** Returns {@code accepted}, {@code expired}, {@code new} or {@code recurring}. */
+    String status() {
+        if (entry != null) {
+            return accepted ? "accepted" : "expired";
+        }
+        return isNew() ? "new" : "recurring";
+    }
+
+    /** Describes the entry in the baseline; empty if there is none. */
+    String baselineNote() {
+        if (entry == null) {
+            return "";
+        }
+        String until = entry.until().isEmpty() ? "" : " until " + entry.until();
+        return (accepted ? "Accepted" + until : "The baseline accepted this only" + until) + ": " + entry.reason();
+    }
+
+    String issue() {
+        return entry == null ? "" : entry.link();
     }
 
     String heading() {
-        return String.join(", ", workloads) + " on " + representative.target() + ": "
-                + representative.anomaly().replaceFirst("^[^:]*: ", "");
+        String anomaly = failure.anomaly().isEmpty() ? failure.checker() : failure.anomaly();
+        return String.join(", ", workloads) + " on " + representative.target() + ": " + anomaly
+                + (failure.exceedsLimit() ? " limit" : "");
     }
 
     String frequency() {
         return times + " of " + Formats.count(totalRuns, "run") + " with " + String.join(" or ", workloads)
-                + " on this target"
-                + (!isNew()
-                        ? "; first seen in the campaign of " + before
-                        : bug().isEmpty() ? "; new in this campaign" : "; first seen in this campaign");
+                + " on this target; first seen in " + (isNew() ? "this campaign" : "campaign " + before);
     }
 
     String reason() {
-        return representative.reason();
+        return failure.message();
     }
 
     String command() {
         return CampaignReport.command(representative);
+    }
+
+    String acceptCommand() {
+        return CommandLine.schism(List.of("nightly", "accept", id, "--reason", "TEXT"));
     }
 
     String report() {

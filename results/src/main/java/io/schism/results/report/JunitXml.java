@@ -1,42 +1,52 @@
 package io.schism.results.report;
 
-import io.schism.checkers.Verdict;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
-import org.jspecify.annotations.Nullable;
 
-/** Writes runs as JUnit XML for CI. An invalid run is a failure; an unknown run is an error, never a pass. */
+/** Writes test cases as JUnit XML for CI servers. */
 public final class JunitXml {
+    /** UTC without a zone, as in the schema of Ant's JUnit task. */
+    private static final DateTimeFormatter TIMESTAMP =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
     private JunitXml() {}
 
+    /** The outcome of a test case. */
+    public enum Outcome {
+        PASSED,
+        FAILURE,
+        ERROR,
+        SKIPPED
+    }
+
     /**
-     * One run as a test case.
+     * A test case. CI servers track a case by its group and name, so neither should change between executions.
      *
-     * @param group the test case's class name: {@code schism.ratis}
-     * @param name the test case's name: {@code register, partition+kill, seed 42}
-     * @param time the run's duration
-     * @param verdict the verdict, or null if the run crashed
-     * @param reason the reason for the verdict
-     * @param text the details, usually the console summary
+     * @param group the class name, such as {@code schism.ratis}
+     * @param reason the reason for any outcome other than passed
+     * @param text the details
+     * @param reports the relative paths of the pages that show the outcome
      */
     public record Case(
             String group,
             String name,
+            Instant started,
             Duration time,
-            @Nullable Verdict verdict,
+            Outcome outcome,
             String reason,
-            String text) {
-        private boolean failed() {
-            return verdict == Verdict.INVALID;
-        }
-
-        private boolean errored() {
-            return verdict == null || verdict == Verdict.UNKNOWN;
+            String text,
+            List<String> reports) {
+        public Case {
+            reports = List.copyOf(reports);
         }
     }
 
@@ -50,11 +60,15 @@ public final class JunitXml {
             xml.writeStartElement("testsuite");
             xml.writeAttribute("name", clean(suite));
             xml.writeAttribute("tests", String.valueOf(cases.size()));
+            xml.writeAttribute("failures", count(cases, Outcome.FAILURE));
+            xml.writeAttribute("errors", count(cases, Outcome.ERROR));
+            xml.writeAttribute("skipped", count(cases, Outcome.SKIPPED));
             xml.writeAttribute(
-                    "failures", count(cases.stream().filter(Case::failed).count()));
-            xml.writeAttribute(
-                    "errors", count(cases.stream().filter(Case::errored).count()));
-            xml.writeAttribute("skipped", "0");
+                    "timestamp",
+                    TIMESTAMP.format(cases.stream()
+                            .map(Case::started)
+                            .min(Comparator.naturalOrder())
+                            .orElse(Instant.EPOCH)));
             xml.writeAttribute("time", seconds(cases.stream().map(Case::time).reduce(Duration.ZERO, Duration::plus)));
             for (Case testCase : cases) {
                 write(xml, testCase);
@@ -75,14 +89,24 @@ public final class JunitXml {
         xml.writeAttribute("classname", clean(testCase.group()));
         xml.writeAttribute("name", clean(testCase.name()));
         xml.writeAttribute("time", seconds(testCase.time()));
-        if (testCase.failed() || testCase.errored()) {
-            Verdict verdict = testCase.verdict();
-            xml.writeStartElement(testCase.failed() ? "failure" : "error");
-            xml.writeAttribute("type", verdict == null ? "crashed" : verdict.id());
-            xml.writeAttribute("message", clean(testCase.reason()));
-            xml.writeCharacters(clean(testCase.text()));
+        xml.writeAttribute("timestamp", TIMESTAMP.format(testCase.started()));
+        if (!testCase.reports().isEmpty()) {
+            xml.writeStartElement("properties");
+            for (String report : testCase.reports()) {
+                xml.writeEmptyElement("property");
+                xml.writeAttribute("name", "attachment");
+                xml.writeAttribute("value", clean(report));
+            }
             xml.writeEndElement();
-        } else {
+        }
+        boolean failed = testCase.outcome() == Outcome.FAILURE || testCase.outcome() == Outcome.ERROR;
+        if (testCase.outcome() != Outcome.PASSED) {
+            xml.writeStartElement(testCase.outcome().name().toLowerCase(Locale.ROOT));
+            xml.writeAttribute("message", clean(testCase.reason()));
+            xml.writeCharacters(failed ? clean(testCase.text()) : "");
+            xml.writeEndElement();
+        }
+        if (!failed) {
             xml.writeStartElement("system-out");
             xml.writeCharacters(clean(testCase.text()));
             xml.writeEndElement();
@@ -90,8 +114,9 @@ public final class JunitXml {
         xml.writeEndElement();
     }
 
-    private static String count(long number) {
-        return String.valueOf(number);
+    private static String count(List<Case> cases, Outcome outcome) {
+        return String.valueOf(
+                cases.stream().filter(each -> each.outcome() == outcome).count());
     }
 
     private static String seconds(Duration time) {

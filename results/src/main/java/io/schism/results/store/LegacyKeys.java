@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.replica.Observation;
+import io.schism.results.Assessment;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -123,15 +124,32 @@ final class LegacyKeys {
             renameKeys(object, OBSERVATION);
             renameValue(object, "type", OBSERVATION_TYPES);
             renameValue(object, "request", OBSERVATION_TYPES);
-        } else if (CampaignRecord.class.isAssignableFrom(type)
-                && object instanceof ObjectNode run
-                && run.has("place")) {
+        } else if (CampaignRecord.class.isAssignableFrom(type) && object instanceof ObjectNode run) {
+            upgradeCampaignRun(run);
+        }
+    }
+
+    /** Also converts the single {@code anomaly} of a run, such as {@code limit: p99}, to a list of failures. */
+    private static void upgradeCampaignRun(ObjectNode run) {
+        if (run.has("place")) {
             renameKeys(run, CAMPAIGN_RUN);
             renameKeys(run.path("explanation"), EXPLANATION);
-            String[] ids = run.path("anomaly").asText().split(": ", 2);
-            String checker = CHECKERS.getOrDefault(ids[0], ids[0]);
-            run.put("anomaly", ids.length == 1 ? checker : checker + ": " + ANOMALIES.getOrDefault(ids[1], ids[1]));
         }
+        String[] ids = run.path("anomaly").asText().split(": ", 2);
+        if (ids[0].isEmpty()) {
+            return;
+        }
+        run.putArray("failures")
+                .addObject()
+                .put("checker", ids[0].equals("limit") ? Assessment.LIMITS : CHECKERS.getOrDefault(ids[0], ids[0]))
+                .put("anomaly", ids.length == 1 ? "" : ANOMALIES.getOrDefault(ids[1], ids[1]))
+                .put("bug", run.path("explanation").path("bug").asText())
+                .put("count", 1)
+                .put("message", run.path("reason").asText());
+        if (run.path("verdict").asText().equals("unknown")) {
+            run.put("incomplete", "the run was inconclusive");
+        }
+        run.put("verdict", "invalid");
     }
 
     private static void upgradeChecker(JsonNode result) {

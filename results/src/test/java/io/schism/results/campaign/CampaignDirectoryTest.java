@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
+import io.schism.results.Failure;
 import io.schism.results.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,8 @@ class CampaignDirectoryTest {
 
     private static final String FAILED_NOW = """
             {"number":4,"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
-            "anomaly":"","started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
+            "failures":[],"incomplete":"no disk",\
+            "started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
             "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[]}
             """;
 
@@ -96,7 +98,8 @@ class CampaignDirectoryTest {
                 61_500,
                 Verdict.INVALID,
                 "replay: Stale read",
-                "replay: stale-read",
+                List.of(new Failure("replay", "stale-read", "stale", 1, "replay: Stale read")),
+                "",
                 "runs/store-1",
                 Map.of("okPerSecond", 420.5, "outageMs", 7.0),
                 List.of("kill@one"),

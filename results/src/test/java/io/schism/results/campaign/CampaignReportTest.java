@@ -3,6 +3,7 @@ package io.schism.results.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.results.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class CampaignReportTest {
         CampaignReport report = report();
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs, 2 new in this campaign");
+        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs are not in the baseline");
         assertThat(report.html())
                 .containsOnlyOnce("store on etcd, local: stale-read")
                 .contains("2 of 4 runs")
@@ -68,8 +69,9 @@ class CampaignReportTest {
         add(before, 1, "store", Verdict.INVALID, STALE, List.of("kill@one"));
         add("store", Verdict.INVALID, STALE, "kill@one");
 
-        assertThat(report().reason()).contains("0 new in this campaign");
-        assertThat(report().html()).contains("first seen in the campaign of 2026-12-14");
+        assertThat(report().verdict()).as("it stays red").isEqualTo(Verdict.INVALID);
+        assertThat(report().kinds()).extracting(FailureKind::status).containsExactly("recurring");
+        assertThat(report().html()).contains("first seen in campaign 2026-12-14");
     }
 
     @Test
@@ -100,11 +102,11 @@ class CampaignReportTest {
 
     @Test
     void reportsInvalidWhenLimitIsExceeded() {
-        add("register", Verdict.VALID, "limit: p99", "kill@one");
+        add("register", Verdict.INVALID, "limits: p99", "kill@one");
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report().html()).contains("register on etcd, local: p99");
-        assertThat(CampaignExports.junit(report())).contains("failures=\"1\"");
+        assertThat(CampaignJunit.of(report())).contains("failures=\"1\"");
     }
 
     @Test
@@ -113,8 +115,8 @@ class CampaignReportTest {
         add("register", null, "", "kill@one");
 
         assertThat(report().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report().reason()).contains("1 run inconclusive");
-        assertThat(CampaignExports.junit(report())).contains("errors=\"1\"");
+        assertThat(report().reason()).contains("1 of 2 runs inconclusive (5 % tolerated)");
+        assertThat(CampaignJunit.of(report())).contains("errors=\"1\"");
     }
 
     @Test
@@ -162,19 +164,16 @@ class CampaignReportTest {
         Files.writeString(picture, "<svg xmlns=\"http://www.w3.org/2000/svg\"/>");
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report().reason())
-                .isEqualTo("1 kind of failure in 2 runs, 0 new in this campaign; known bugs: stale-reads");
+        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs is not in the baseline");
         assertThat(report().toShrink()).isEmpty();
         assertThat(report().html())
                 .contains("This is the known bug stale-reads: the symptoms match. To avoid it, disable the option.")
-                .contains("<p class=\"cause\">n3 was partitioned.</p>", "<img src=\"data:image/svg+xml;base64,")
-                .doesNotContain("new in this campaign.");
+                .contains("<p class=\"cause\">n3 was partitioned.</p>", "<img src=\"data:image/svg+xml;base64,");
 
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
         assertThat(accepting.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(accepting.reason()).isEqualTo("only accepted known bugs (stale-reads) occurred in 2 runs");
-        assertThat(CampaignExports.junit(accepting))
-                .contains("failures=\"0\"", "Only the known bug stale-reads occurred");
+        assertThat(accepting.reason()).isEqualTo("only accepted failures in 2 runs");
+        assertThat(CampaignJunit.of(accepting)).contains("failures=\"0\"", "accepted stale-reads: 7 was overwritten");
     }
 
     @Test
@@ -187,8 +186,8 @@ class CampaignReportTest {
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
 
         assertThat(accepting.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs, 1 new in this campaign");
-        assertThat(CampaignExports.junit(accepting)).contains("failures=\"1\"");
+        assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs is not in the baseline");
+        assertThat(CampaignJunit.of(accepting)).contains("failures=\"1\"");
     }
 
     private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation) {
@@ -202,7 +201,10 @@ class CampaignReportTest {
                 run.milliseconds(),
                 run.verdict(),
                 run.reason(),
-                run.anomaly(),
+                run.failures().stream()
+                        .map(failure -> failure.causedBy(explanation.bug()))
+                        .toList(),
+                run.incomplete(),
                 run.directory(),
                 run.metrics(),
                 run.verifiedFaults(),
@@ -217,7 +219,7 @@ class CampaignReportTest {
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).isEqualTo("the campaign was interrupted; no failures in 1 run");
-        assertThat(CampaignExports.junit(report)).contains("errors=\"1\"", "campaign completed");
+        assertThat(CampaignJunit.of(report)).contains("errors=\"1\"", "campaign completed");
     }
 
     @Test
@@ -260,7 +262,7 @@ class CampaignReportTest {
                 .contains(
                         "schism_campaign_verdict 1\n",
                         "schism_campaign_runs{verdict=\"valid\"} 1\n",
-                        "schism_campaign_failure_kinds{new=\"true\"} 1\n",
+                        "schism_campaign_failure_kinds{status=\"new\"} 1\n",
                         "{target=\"etcd, local\",workload=\"store\",metric=\"p99_seconds\"} 0.0125000\n");
     }
 
@@ -272,9 +274,13 @@ class CampaignReportTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                "The whole matrix was covered.",
-                missing,
-                List.of(accepted));
+                new Scope("The whole matrix was covered.", missing, List.of()),
+                new Gate(
+                        new Baseline(Arrays.stream(accepted)
+                                .map(id -> new Baseline.Entry(id, "known", "", "", false))
+                                .toList()),
+                        LocalDate.EPOCH,
+                        5));
     }
 
     private void add(String workload, @Nullable Verdict verdict, String anomaly, String... faults) {
@@ -308,7 +314,10 @@ class CampaignReportTest {
                 30_000,
                 verdict,
                 reason,
-                anomaly,
+                anomaly.isEmpty()
+                        ? List.of()
+                        : List.of(new Failure(anomaly.split(": ")[0], anomaly.split(": ")[1], "", 1, reason)),
+                "",
                 "runs/" + workload + "/" + number,
                 Map.of("p99Ms", 12.5, "exposed to changes of leader", number % 2 + 1.0, "coverage.compaction", 0.0),
                 faults,

@@ -66,7 +66,7 @@ class ComparisonsTest {
     void writesOneLinePerCampaignAndWorkload() {
         assertThat(new Comparisons("2026-12-17", runs(3, 400), earlier(1, 3, 800, 0)).lines())
                 .hasLineCount(2)
-                .contains("\"night\":\"2026-12-10\"", "\"runs\":3", "okPerSecond");
+                .contains("\"campaign\":\"2026-12-10\"", "\"runs\":3", "okPerSecond");
     }
 
     /** Returns campaigns whose throughput varies around this rate with the given relative deviation. */
@@ -90,6 +90,7 @@ class ComparisonsTest {
                         30_000,
                         Verdict.VALID,
                         "fine",
+                        List.of(),
                         "",
                         "",
                         Map.of(CampaignRun.RATE, each),

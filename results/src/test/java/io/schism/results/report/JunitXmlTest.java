@@ -2,26 +2,26 @@ package io.schism.results.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.Verdict;
+import io.schism.results.report.JunitXml.Outcome;
 import java.io.StringReader;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.xml.sax.InputSource;
 
 class JunitXmlTest {
     @Test
-    void countsAnUnknownRunAsAnErrorAndAnInvalidOneAsAFailure() throws Exception {
+    void countsOutcomesAndReplacesForbiddenCharacters() throws Exception {
         String xml = JunitXml.of(
                 "nightly",
                 List.of(
-                        run("a", Verdict.VALID, ""),
-                        run("b", Verdict.INVALID, "stale \u0000 <read> \u001b[2J"),
-                        run("c", Verdict.UNKNOWN, "budget"),
-                        run("d", null, "crashed")));
+                        run("a", Outcome.PASSED, ""),
+                        run("b", Outcome.FAILURE, "stale \u0000 <read> \u001b[2J"),
+                        run("c", Outcome.ERROR, "budget"),
+                        run("d", Outcome.SKIPPED, "tolerated")));
 
         Element suite = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
@@ -29,13 +29,23 @@ class JunitXmlTest {
                 .getDocumentElement();
         assertThat(suite.getAttribute("tests")).isEqualTo("4");
         assertThat(suite.getAttribute("failures")).isEqualTo("1");
-        assertThat(suite.getAttribute("errors")).isEqualTo("2");
+        assertThat(suite.getAttribute("errors")).isEqualTo("1");
+        assertThat(suite.getAttribute("skipped")).isEqualTo("1");
+        assertThat(suite.getAttribute("timestamp")).isEqualTo("1970-01-01T00:00:00");
         assertThat(suite.getAttribute("time")).isEqualTo("6.000");
         Element failure = (Element) suite.getElementsByTagName("failure").item(0);
         assertThat(failure.getAttribute("message")).isEqualTo("stale \uFFFD <read> \uFFFD[2J");
     }
 
-    private static JunitXml.Case run(String name, @Nullable Verdict verdict, String reason) {
-        return new JunitXml.Case("schism.raft", name, Duration.ofMillis(1500), verdict, reason, "text of " + name);
+    private static JunitXml.Case run(String name, Outcome outcome, String reason) {
+        return new JunitXml.Case(
+                "schism.raft",
+                name,
+                Instant.EPOCH,
+                Duration.ofMillis(1500),
+                outcome,
+                reason,
+                "text of " + name,
+                List.of("report.html"));
     }
 }

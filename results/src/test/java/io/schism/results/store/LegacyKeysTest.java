@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.replica.Observation;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import io.schism.results.FaultWindow;
 import io.schism.results.campaign.CampaignRun;
 import java.io.IOException;
@@ -49,7 +50,8 @@ class LegacyKeysTest {
         LegacyKeys.upgrade(campaignRun, CampaignRun.class);
 
         assertThat(verdict.findValuesAsText("title")).containsExactly("wrong-response", "stale-read");
-        assertThat(campaignRun.path("anomaly").asText()).isEqualTo("state-hashes: replicas-diverged");
+        assertThat(campaignRun.at("/failures/0/checker").asText()).isEqualTo("state-hashes");
+        assertThat(campaignRun.at("/failures/0/anomaly").asText()).isEqualTo("replicas-diverged");
     }
 
     @Test
@@ -86,13 +88,13 @@ class LegacyKeysTest {
     }
 
     @Test
-    void translatesTheAnomalyOfAnEarlierCampaignSoThatItIsNotReportedAsNew() {
+    void convertsTheAnomalyOfAnEarlierCampaignToAFailure() {
         String line = """
                 {"place":"etcd","started":"2026-12-20T21:04:05Z","explanation":{},\
                 "anomaly":"list-append: contradicting transactions"}""";
 
-        assertThat(Json.read(line, CampaignRun.class).map(CampaignRun::anomaly))
-                .contains("list-append: isolation-anomaly");
+        assertThat(Json.read(line, CampaignRun.class).orElseThrow().failures())
+                .containsExactly(new Failure("list-append", "isolation-anomaly", "", 1, ""));
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.campaign.Baseline;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
 import java.io.IOException;
@@ -334,6 +335,20 @@ class RecognitionTest {
                 invalid, List.of(), new BugLabel("some-bug", false, "the version differs", "upgrade"), List.of());
         assertThat(Recognition.of(run).bug()).isEmpty();
         assertThat(Recognition.of(run).cause()).startsWith("Resembles the known bug some-bug, but the version differs");
+    }
+
+    @Test
+    void shippedBaselineHasOnlyBugsThatOccurWithDefaultSettings() {
+        assertThat(BUGS.baseline())
+                .extracting(Baseline.Entry::id)
+                .containsExactlyInAnyOrder(
+                        "ratis-linearizable-reads",
+                        "etcd-stale-linearizable-reads",
+                        "etcd-renewed-leases",
+                        "etcd-leases-after-partition",
+                        "etcd-leases-after-pause",
+                        "etcd-renewed-after-revocation",
+                        "etcd-first-event-lacks-previous-value");
     }
 
     @Test

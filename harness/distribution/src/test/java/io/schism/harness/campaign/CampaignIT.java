@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -268,11 +269,44 @@ class CampaignIT {
     }
 
     @Test
+    void retriesAnInconclusiveRunOnce() throws IOException {
+        String unknownOnce =
+                "$([ -e \"$0.tried\" ] && echo valid || echo unknown); case \"$*\" in *stale*) ;; *) touch \"$0.tried\";; esac";
+
+        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted(unknownOnce, "invalid"), BUDGET.multipliedBy(2));
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).extracting(CampaignRun::number).startsWith(0, 1, 1, 2);
+    }
+
+    @Test
+    void givesUpAfterOneRetryEvenAcrossAnInterruption() throws IOException {
+        campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
+
+        CampaignReport report = campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 1, 2);
+    }
+
+    @Test
+    void passesTheLimitsToEveryRunButTheCanary() throws IOException {
+        Files.writeString(matrix, "limits: {p99: 2s}\n", StandardOpenOption.APPEND);
+
+        fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(directory().runs())
+                .hasSize(3)
+                .allMatch(
+                        run -> run.canary() != String.join(" ", run.arguments()).contains("--max-p99 2s"));
+        assertThat(directory().page()).content().contains("no limit was exceeded", "not selected in nightly.yaml");
+    }
+
+    @Test
     void resumesAfterInterruption() throws IOException {
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
         List<CampaignRun> before = directory().runs();
-        Files.writeString(
-                directory().path().resolve("campaign.jsonl"), "{\"torn", java.nio.file.StandardOpenOption.APPEND);
+        Files.writeString(directory().path().resolve("campaign.jsonl"), "{\"torn", StandardOpenOption.APPEND);
 
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
 
@@ -357,7 +391,8 @@ class CampaignIT {
                             Duration.ofMinutes(5).toMillis(),
                             number == 1 ? Verdict.INVALID : Verdict.VALID,
                             "scripted verdict",
-                            number == 1 ? "replay: stale-read" : "",
+                            List.of(),
+                            "",
                             "runs/gone",
                             Map.of(),
                             List.of(),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.harness.campaign.Matrix.Entry;
 import io.schism.harness.plugin.Plugins;
-import io.schism.results.campaign.CampaignRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +40,8 @@ class MatrixTest {
         assertThat(matrix.allows("kill@one")).isFalse();
         assertThat(matrix.workloads()).isEmpty();
         assertThat(matrix.limits().p99()).contains(Duration.ofSeconds(2));
-        assertThat(matrix.limits().exceeded(Map.of(CampaignRun.ERRORS, 0.005))).isEmpty();
-        assertThat(matrix.limits().exceeded(Map.of(CampaignRun.ERRORS, 0.0123)))
-                .contains(new Matrix.Limits.Exceeded(
-                        "errors", "the error rate outside faults was 1.23 %, over the limit of 0.5 %"));
+        assertThat(matrix.limits().errors()).contains(0.5);
+        assertThat(matrix.maxUnknown()).isEqualTo(5);
     }
 
     @ParameterizedTest
@@ -66,6 +63,7 @@ class MatrixTest {
             targets:\\n  - system: ratis\\n    set:\\n      read: | 4: read has no value
             limits: {p99: fast}                        | 1: limit p99 (fast) is not a duration
             limits:\\n  p99: 1s\\n  errors: few         | 3: limit errors (few) is not a percentage
+            max-unknown: 150%                          | 1: max-unknown (150%) is not a percentage
             accept:\\n  - no-such-bug                  | 2: there is no bug no-such-bug
             faults: [kill]\\nfaults: [pause]           | 2: Duplicate field 'faults'
             faults: [kill                              | 1: while parsing a flow sequence: expected

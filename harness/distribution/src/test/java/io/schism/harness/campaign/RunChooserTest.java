@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.run.FaultScenario;
+import io.schism.results.campaign.Scope;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -152,5 +154,21 @@ class RunChooserTest {
                     assertThat(run.target() + " " + run.workload()).isEqualTo("all store");
                     assertThat(run.arguments()).doesNotContain("--fault-interval");
                 });
+    }
+
+    @Test
+    void usesTargetedFaultsWithoutFuseButNotAgainstTheMatrix() {
+        List<String> needFuse = List.of("disk:slow-fsync", "power@all");
+        List<String> others = FaultScenario.faults().stream()
+                .filter(fault -> !needFuse.contains(fault))
+                .toList();
+        Function<String, CampaignTarget> target = reason -> new CampaignTarget(
+                "a", List.of(), WORKLOADS, others, 1, Map.of(needFuse.get(0), reason, needFuse.get(1), reason));
+
+        assertThat(target.apply("no /dev/fuse").allowsTargetedFaults()).isTrue();
+        assertThat(target.apply(CampaignTarget.NOT_SELECTED).allowsTargetedFaults())
+                .isFalse();
+        assertThat(CampaignTarget.describeLeftOut(List.of(target.apply("no /dev/fuse"))))
+                .containsExactly(new Scope.LeftOut("a", List.of("disk", "power"), "no /dev/fuse"));
     }
 }

@@ -3,7 +3,11 @@ package io.schism.harness.campaign;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.plugin.Plugins;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Settings;
+import io.schism.results.campaign.Baseline;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,15 +16,40 @@ import java.util.stream.Stream;
 public final class BugCatalog {
     private final List<KnownBugs> systems;
 
-    private BugCatalog(List<KnownBugs> systems) {
+    private final List<DatabaseProvider> providers;
+
+    private BugCatalog(List<KnownBugs> systems, List<DatabaseProvider> providers) {
+        this.providers = providers;
         this.systems = systems;
     }
 
     /** Returns the catalog of the systems in a registry, followed by those of the example plug-ins. */
     public static BugCatalog of(Plugins plugins) {
         KnownBugs examples = () -> ExampleBugs.ALL;
-        return new BugCatalog(Stream.concat(plugins.systems().stream().map(KnownBugs::of), Stream.of(examples))
-                .toList());
+        return new BugCatalog(
+                Stream.concat(plugins.systems().stream().map(KnownBugs::of), Stream.of(examples))
+                        .toList(),
+                plugins.systems());
+    }
+
+    /**
+     * Returns the baseline that ships with Schism: the recognizable bugs that occur with a system's default settings.
+     * Those that need a risky setting or workload are left out, so that turning on such a setting fails the campaign.
+     */
+    public List<Baseline.Entry> baseline() {
+        return providers.stream()
+                .flatMap(system -> KnownBugs.of(system).recognizableBugs().stream()
+                        .filter(bug -> Settings.of(system.parameters(), Map.of())
+                                .all()
+                                .entrySet()
+                                .containsAll(bug.signature().settings().entrySet()))
+                        .map(bug -> new Baseline.Entry(
+                                bug.id(),
+                                "a known bug of released " + system.name() + "; see docs/reference/bugs.md#" + bug.id(),
+                                "",
+                                "",
+                                true)))
+                .toList();
     }
 
     /** Returns the bugs that can be reproduced, in listing order. */

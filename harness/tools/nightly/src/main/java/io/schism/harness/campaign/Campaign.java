@@ -3,10 +3,13 @@ package io.schism.harness.campaign;
 import io.schism.checkers.Formats;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.plugin.Plugins;
+import io.schism.results.campaign.Baseline;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import io.schism.results.campaign.CampaignRun;
 import io.schism.results.campaign.EarlierCampaigns;
+import io.schism.results.campaign.Gate;
+import io.schism.results.campaign.Scope;
 import io.schism.results.store.AtomicFile;
 import io.schism.results.store.RunStoreException;
 import java.nio.file.Path;
@@ -18,7 +21,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
@@ -48,6 +50,9 @@ public final class Campaign {
 
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
+
+    private Baseline baseline = Baseline.EMPTY;
+    private Gate gate;
 
     /**
      * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign used a different matrix,
@@ -114,6 +119,7 @@ public final class Campaign {
         long startNanos = clock.getAsLong();
         this.matrix = matrix.map(file -> MatrixFile.read(plugins, file)).orElseGet(() -> Matrix.all(plugins));
         this.planOptions = planOptions;
+        this.gate = this.matrix.gate(baseline);
         this.campaignDirectory = MatrixFile.directory(campaignDirectory, this.matrix);
         this.storedPlan = loadOrMakePlan(() -> findTargets.apply(this.matrix, progress));
         this.targets = storedPlan.targets();
@@ -208,19 +214,22 @@ public final class Campaign {
         disk.retryIfFull(time, () -> {
             matrix.file().write(campaignDirectory);
             CampaignTarget.write(targets, campaignDirectory);
+            BaselineFile.store(baseline, campaignDirectory);
             campaignDirectory.write(StoredPlan.FILE, storedPlan.json());
             share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
-        Set<Integer> completedNumbers =
-                campaignDirectory.runs().stream().map(CampaignRun::number).collect(Collectors.toSet());
-        if (!completedNumbers.isEmpty()) {
+        Set<Integer> completedNumbers = executor.completedNumbers(gate);
+        if (!campaignDirectory.runs().isEmpty()) {
             progress.accept(
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
-        executor.canary();
+        executor.canary(gate);
+        if (!gate.baseline().entries().isEmpty()) {
+            process.failFast(false); // an accepted violation must not end a run that could find another one
+        }
         CampaignReport report = report(plan, earlier, inProgressStatus(), true);
         shrinker.shrinkNewFailures(report);
         // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
@@ -233,7 +242,7 @@ public final class Campaign {
             if (executor.isBackingOff(planned.target())) {
                 TimeBudget.pause(SECOND);
             } else {
-                executor.executeAndRecord(plan.number(), planned);
+                executor.executeWithRetry(plan.number(), planned, gate);
                 completedRuns++;
                 report = report(plan, earlier, inProgressStatus(), true);
                 disk.enforce();
@@ -271,9 +280,11 @@ public final class Campaign {
         CampaignReport report = new CampaignReport(
                 campaignDirectory,
                 earlier,
-                plan.coverage(campaignDirectory.runs()),
-                Optional.of(missing).filter(text -> !text.isEmpty()),
-                matrix.accept());
+                new Scope(
+                        plan.coverage(campaignDirectory.runs()),
+                        Optional.of(missing).filter(text -> !text.isEmpty()),
+                        CampaignTarget.describeLeftOut(targets)),
+                gate);
         disk.retryIfFull(time, () -> {
             campaignDirectory.write(report);
             share(missing, resumable).write(campaignDirectory);
@@ -298,7 +309,13 @@ public final class Campaign {
         process.stop();
     }
 
-    /** Sets whether runs stop at their first violation, which is the default. Call this before {@link #run}. */
+    /** Sets the failures that do not fail the campaign. Call this before {@link #run}. */
+    public void baseline(Baseline accepted) {
+        baseline = accepted;
+        gate = matrix.gate(accepted);
+    }
+
+    /** Sets whether runs stop at their first violation, which is the default without a baseline. Call this before {@link #run}. */
     public void failFast(boolean enabled) {
         shrinker.failFast(enabled);
         process.failFast(enabled);

@@ -15,15 +15,18 @@ import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemWorkloads;
 import io.schism.harness.system.TestDefaults;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.run.FaultScenario;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.campaign.CampaignDirectory;
+import io.schism.results.campaign.Scope;
 import io.schism.results.store.Json;
 import io.schism.results.store.JsonLines;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,8 +43,18 @@ import java.util.stream.Stream;
  * @param workloads the supported workloads, excluding those that exist only for {@code schism learn}
  * @param faults the labels of the available fault variants
  * @param weight the target's relative share of the runs
+ * @param leftOut the reason why each other fault variant is not used
  */
-record CampaignTarget(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
+record CampaignTarget(
+        String name,
+        List<String> options,
+        List<String> workloads,
+        List<String> faults,
+        int weight,
+        Map<String, String> leftOut) {
+    /** The reason for leaving out a fault that is available, but that the matrix does not select. */
+    static final String NOT_SELECTED = "not selected in nightly.yaml";
+
     /**
      * File corruption is excluded from campaigns: etcd serves corrupted data, so such runs are invalid for a known
      * reason.
@@ -56,6 +69,42 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
         options = Aliases.commandLine(options);
         workloads = List.copyOf(workloads);
         faults = faults.stream().map(Aliases::faults).toList();
+        leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
+    }
+
+    /** Creates a target that leaves out no fault. */
+    CampaignTarget(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
+        this(name, options, workloads, faults, weight, Map.of());
+    }
+
+    /**
+     * Returns whether runs can use {@code --faults targeted}. Its scenarios use whatever the machine supports, so the
+     * matrix must select all of their faults that are available.
+     */
+    boolean allowsTargetedFaults() {
+        return FaultScenario.anyPossibleWith(faults)
+                && FaultScenario.faults().stream()
+                        .allMatch(fault -> faults.contains(fault)
+                                || !leftOut.getOrDefault(fault, NOT_SELECTED).equals(NOT_SELECTED));
+    }
+
+    /** Returns the faults that the targets leave out, grouped by reason. A family stands for all of its variants. */
+    static List<Scope.LeftOut> describeLeftOut(List<CampaignTarget> targets) {
+        List<Scope.LeftOut> rows = new ArrayList<>();
+        for (CampaignTarget target : targets) {
+            Map<String, List<String>> byReason = new LinkedHashMap<>();
+            target.leftOut.forEach((fault, reason) -> {
+                String family = FaultLabel.parse(fault).fault();
+                boolean whole = !Matrix.selectsAny(family, target.faults)
+                        && target.leftOut.entrySet().stream()
+                                .filter(other -> Matrix.selectsAny(family, List.of(other.getKey())))
+                                .allMatch(other -> other.getValue().equals(reason));
+                byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(whole ? family : fault);
+            });
+            byReason.forEach((reason, names) -> rows.add(
+                    new Scope.LeftOut(target.name, names.stream().distinct().toList(), reason)));
+        }
+        return rows;
     }
 
     /**
@@ -258,6 +307,14 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
                 progress.accept("skipped " + fault + " on " + name + ": " + whyUnavailable(catalog, fault, faults));
             }
         }
+        Map<String, String> leftOut = new TreeMap<>();
+        for (DoctorCheck fault : faults) {
+            if (!FaultLabel.parse(fault.name()).variant().isEmpty()) {
+                unavailable(catalog, fault)
+                        .or(() -> matrix.allows(fault.name()) ? Optional.empty() : Optional.of(NOT_SELECTED))
+                        .ifPresent(reason -> leftOut.put(fault.name(), reason));
+            }
+        }
         return new CampaignTarget(
                 name.toString(),
                 options,
@@ -266,7 +323,8 @@ record CampaignTarget(String name, List<String> options, List<String> workloads,
                         .map(SessionWorkload::name)
                         .toList(),
                 available.stream().filter(matrix::allows).toList(),
-                entry.weight());
+                entry.weight(),
+                leftOut);
     }
 
     /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */

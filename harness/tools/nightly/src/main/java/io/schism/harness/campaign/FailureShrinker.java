@@ -10,6 +10,7 @@ import io.schism.results.store.RunStoreException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,7 +28,7 @@ final class FailureShrinker {
     private final CampaignDirectory campaignDirectory;
     private final TimeBudget time;
     private final Consumer<String> progress;
-    /** The kinds of failure that this process has tried to shrink. */
+    /** The fingerprints of the failures that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
     private boolean failFast = true;
@@ -76,12 +77,12 @@ final class FailureShrinker {
     }
 
     private void shrinkWithin(Supplier<Duration> left, CampaignReport report) {
-        List<CampaignRun> kinds = report.toShrink().stream()
-                .filter(run -> !shrunk.contains(run.kind()))
+        List<Map.Entry<String, CampaignRun>> kinds = report.toShrink().entrySet().stream()
+                .filter(kind -> !shrunk.contains(kind.getKey()))
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
-            shrunk.add(kinds.get(i).kind());
-            shrink(kinds.get(i), left.get().dividedBy(kinds.size() - i));
+            shrunk.add(kinds.get(i).getKey());
+            shrink(kinds.get(i).getValue(), left.get().dividedBy(kinds.size() - i));
         }
     }
 

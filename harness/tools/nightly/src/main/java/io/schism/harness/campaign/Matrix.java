@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.schism.checkers.Formats;
 import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
@@ -13,17 +12,19 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.campaign.Baseline;
 import io.schism.results.campaign.CampaignRun;
+import io.schism.results.campaign.Gate;
+import io.schism.results.metrics.Limits;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +40,15 @@ import org.jspecify.annotations.Nullable;
  * workloads: [store, register]
  * faults: [partition, "kill@all", power]
  * limits: {p99: 2s, outage: 15s, errors: 1%}
- * accept: [ratis-linearizable-reads]
+ * max-unknown: 2%
  * }</pre>
  *
  * @param targets the targets; empty for all on this machine
  * @param workloads the workload names; empty for all
  * @param faults the fault families or variants; empty for all
  * @param limits the service limits that every run must meet
- * @param accept the known bugs from the {@link BugCatalog} that do not make the campaign invalid
+ * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
+ * @param accept known bugs from the {@link BugCatalog} to accept in addition to the baseline
  * @param file the source file, for error messages
  * @param plugins the registry in which the names are looked up
  */
@@ -55,12 +57,15 @@ record Matrix(
         List<String> workloads,
         List<String> faults,
         Limits limits,
+        double maxUnknown,
         List<String> accept,
         MatrixFile file,
         Plugins plugins) {
+    private static final double DEFAULT_MAX_UNKNOWN = 5;
+
     /** Returns the matrix that selects everything. */
     static Matrix all(Plugins plugins) {
-        return of(plugins, null, null, null, null, null);
+        return of(plugins, null, null, null, null, null, null);
     }
 
     @JsonCreator
@@ -69,13 +74,15 @@ record Matrix(
             @JsonProperty("targets") @JsonAlias(Aliases.CAMPAIGN_TARGETS_KEY) @Nullable List<Entry> targets,
             @JsonProperty("workloads") @Nullable List<String> workloads,
             @JsonProperty("faults") @Nullable List<String> faults,
-            @JsonProperty("limits") @Nullable Limits limits,
+            @JsonProperty("limits") @Nullable LimitsSection limits,
+            @JsonProperty("max-unknown") @Nullable String maxUnknown,
             @JsonProperty("accept") @Nullable List<String> accept) {
         Matrix matrix = new Matrix(
                 copy("targets", targets),
                 copy("workloads", workloads),
                 copy("faults", faults).stream().map(Aliases::faults).toList(),
-                Objects.requireNonNullElse(limits, Limits.of(null, null, null)),
+                limits == null ? Limits.NONE : limits.limits(),
+                maxUnknown == null ? DEFAULT_MAX_UNKNOWN : percentage("/max-unknown", "max-unknown", maxUnknown),
                 accept == null ? List.of() : List.copyOf(accept),
                 MatrixFile.NONE,
                 plugins);
@@ -168,72 +175,34 @@ record Matrix(
         }
     }
 
-    /**
-     * Service limits. A run that exceeds one fails the campaign even without a violation.
-     *
-     * @param p99 the maximum p99 latency of a run
-     * @param outage the maximum period of unavailability in a run
-     * @param errors the maximum percentage of requests that failed as unavailable although no fault affected them
-     */
-    record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional<Double> errors) {
-        private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
-
-        /** An exceeded limit: its key in {@code nightly.yaml}, and a human-readable message. */
-        record Exceeded(String id, String message) {}
-
+    /** The {@code limits} section. */
+    record LimitsSection(Limits limits) {
         @JsonCreator
-        static Limits of(
+        static LimitsSection of(
                 @JsonProperty("p99") @Nullable String p99,
                 @JsonProperty("outage") @Nullable String outage,
                 @JsonProperty("errors") @Nullable String errors) {
-            return new Limits(
+            return new LimitsSection(new Limits(
                     duration("p99", p99),
                     duration("outage", outage),
-                    Optional.ofNullable(errors).map(Limits::percentage));
-        }
-
-        /** Returns the first limit that the metrics exceed. */
-        Optional<Exceeded> exceeded(Map<String, Double> metrics) {
-            return exceeded("p99", p99, metrics.get(CampaignRun.P99))
-                    .or(() -> exceeded("outage", outage, metrics.get(CampaignRun.OUTAGE)))
-                    .or(() -> tooManyErrors(metrics.get(CampaignRun.ERRORS)));
-        }
-
-        private Optional<Exceeded> tooManyErrors(@Nullable Double share) {
-            double percent = share == null ? 0 : share * 100;
-            return errors.filter(maximum -> percent > maximum)
-                    .map(maximum -> String.format(
-                            Locale.ROOT,
-                            "the error rate outside faults was %.2f %%, over the limit of %s %%",
-                            percent,
-                            maximum))
-                    .map(message -> new Exceeded("errors", message));
-        }
-
-        private static Optional<Exceeded> exceeded(String name, Optional<Duration> limit, @Nullable Double millis) {
-            return limit.filter(maximum -> millis != null && millis > maximum.toMillis())
-                    .map(maximum -> name + " was " + Formats.millis(millis) + ", over the limit of "
-                            + Formats.duration(maximum.toNanos()))
-                    .map(message -> new Exceeded(name, message));
-        }
-
-        private static Double percentage(String text) {
-            Matcher matcher = PERCENTAGE.matcher(text);
-            if (!matcher.matches()) {
-                throw new InvalidValueException(
-                        "/errors", "limit errors (" + text + ") is not a percentage; write it as 1% or 0.5%");
-            }
-            return Double.valueOf(matcher.group(1));
+                    Optional.ofNullable(errors).map(text -> percentage("/errors", "limit errors", text))));
         }
 
         private static Optional<Duration> duration(String name, @Nullable String text) {
             return Optional.ofNullable(text)
                     .map(value -> Durations.parse(value)
+                            .filter(limit -> limit.compareTo(Duration.ZERO) > 0)
                             .orElseThrow(() -> new InvalidValueException(
                                     "/" + name,
-                                    "limit " + name + " (" + value + ") is not a duration; write it as "
+                                    "limit " + name + " (" + value + ") is not a duration above zero; write it as "
                                             + Durations.EXAMPLES)));
         }
+    }
+
+    private static double percentage(String pointer, String name, String text) {
+        return Limits.percentage(text)
+                .orElseThrow(() -> new InvalidValueException(
+                        pointer, name + " (" + text + ") is not a percentage; write it as 1% or 0.5%"));
     }
 
     /** Signals an invalid value in the file. */
@@ -277,8 +246,16 @@ record Matrix(
         return list == null ? List.of() : List.copyOf(list);
     }
 
+    /** Returns the rules by which a campaign with this matrix and baseline passes today. */
+    Gate gate(Baseline baseline) {
+        List<Baseline.Entry> listed = accept.stream()
+                .map(bug -> new Baseline.Entry(bug, "listed under accept in nightly.yaml", "", "", false))
+                .toList();
+        return new Gate(baseline.plus(listed), LocalDate.now(ZoneId.systemDefault()), maxUnknown);
+    }
+
     Matrix in(MatrixFile from) {
-        return new Matrix(targets, workloads, faults, limits, accept, from, plugins);
+        return new Matrix(targets, workloads, faults, limits, maxUnknown, accept, from, plugins);
     }
 
     /**
@@ -322,7 +299,7 @@ record Matrix(
                         || FaultLabel.parse(variant).fault().equals(name));
     }
 
-    /** Returns whether this matrix and the other define the same campaign, ignoring {@code accept}. */
+    /** Returns whether this matrix and the other define the same campaign, ignoring what it accepts and tolerates. */
     boolean definesSameCampaign(Matrix other) {
         return targets.equals(other.targets)
                 && workloads.equals(other.workloads)

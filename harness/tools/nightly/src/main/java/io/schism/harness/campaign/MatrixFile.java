@@ -74,17 +74,22 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
                             pointer(e),
                             cause != null ? String.valueOf(cause.getMessage()) : expectedFormat(pointer(e)));
         } catch (JsonProcessingException e) {
-            JsonLocation location = e.getLocation();
-            // The YAML parser's message quotes the file in indented lines. Drop those lines.
-            String reason = e.getOriginalMessage()
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith(" "))
-                    .collect(Collectors.joining(": "));
-            throw new IllegalArgumentException(
-                    file + (location == null ? "" : ", line " + location.getLineNr()) + ": " + reason, e);
+            throw malformed(file, e);
         } catch (IOException e) {
             throw new UncheckedIOException(e); // unreachable: the text is in memory
         }
+    }
+
+    /** Returns a one-line exception for a YAML syntax error. */
+    static IllegalArgumentException malformed(Path file, JsonProcessingException e) {
+        JsonLocation location = e.getLocation();
+        // The YAML parser's message quotes the file in indented lines. Drop those lines.
+        String reason = e.getOriginalMessage()
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith(" "))
+                .collect(Collectors.joining(": "));
+        return new IllegalArgumentException(
+                file + (location == null ? "" : ", line " + location.getLineNr()) + ": " + reason, e);
     }
 
     /** Returns the parser of a matrix whose names are looked up in the given registry. */

@@ -3,10 +3,12 @@ package io.schism.harness.campaign;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.plugin.Plugins;
 import io.schism.nemesis.DirectoryTree;
+import io.schism.results.campaign.Baseline;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import io.schism.results.campaign.CampaignRun;
 import io.schism.results.campaign.EarlierCampaigns;
+import io.schism.results.campaign.Scope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -33,13 +35,19 @@ public final class MergedCampaign {
     private MergedCampaign() {}
 
     /**
-     * Merges the shards and writes the report.
+     * Merges the shards and writes the report, with the baseline that the first shard used.
      *
      * @param shardDirectories the shard directories, each with a {@code campaign.jsonl}
      * @param campaign the destination; replaced only if the shards contain all of its runs, so a merge can be repeated
      * @throws IllegalArgumentException if the shards do not belong to one campaign
      */
     public static CampaignReport of(Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign) {
+        return of(plugins, shardDirectories, campaign, BaselineFile.storedIn(shardDirectories.get(0)));
+    }
+
+    /** Merges the shards like {@link #of(Plugins, List, CampaignDirectory)}, but with another baseline. */
+    public static CampaignReport of(
+            Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign, Baseline baseline) {
         Map<String, CampaignTarget> targets = new LinkedHashMap<>();
         Set<String> seen = new HashSet<>();
         List<CampaignRun> runs = new ArrayList<>();
@@ -73,9 +81,12 @@ public final class MergedCampaign {
         CampaignReport report = new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new RunChooser(plugins, all, 0).coverage(runs),
-                missing.or(() -> Optional.of(matrix.untested(all, runs)).filter(text -> !text.isEmpty())),
-                matrix.accept());
+                new Scope(
+                        new RunChooser(plugins, all, 0).coverage(runs),
+                        missing.or(() -> Optional.of(matrix.untested(all, runs)).filter(text -> !text.isEmpty())),
+                        CampaignTarget.describeLeftOut(all)),
+                matrix.gate(baseline));
+        BaselineFile.store(baseline, campaign);
         campaign.write(report);
         return report;
     }
@@ -164,12 +175,15 @@ public final class MergedCampaign {
     }
 
     private static CampaignTarget mergeTargets(CampaignTarget one, CampaignTarget other) {
+        Map<String, String> leftOut = new LinkedHashMap<>(one.leftOut());
+        leftOut.keySet().retainAll(other.leftOut().keySet());
         return new CampaignTarget(
                 one.name(),
                 one.options(),
                 union(one.workloads(), other.workloads()),
                 union(one.faults(), other.faults()),
-                one.weight());
+                one.weight(),
+                leftOut);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {

@@ -2,7 +2,6 @@ package io.schism.harness.campaign;
 
 import io.schism.checkers.Formats;
 import io.schism.harness.plugin.Plugins;
-import io.schism.nemesis.run.FaultScenario;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.campaign.CampaignRun;
@@ -29,10 +28,7 @@ final class RunChooser {
 
     private static final int CANDIDATES = 50;
 
-    /**
-     * One run in this many uses {@code --faults targeted}, if the system supports every fault that those scenarios
-     * need.
-     */
+    /** One run in this many uses {@code --faults targeted}, if the target allows it. */
     private static final int TARGETED_PERIOD = 4;
 
     /**
@@ -123,7 +119,7 @@ final class RunChooser {
         }
         if (previousRuns % TARGETED_PERIOD == TARGETED_PERIOD - 1
                 && !general.isEmpty()
-                && target.faults().containsAll(FaultScenario.faults())) {
+                && target.allowsTargetedFaults()) {
             return plan(
                     target,
                     general.get(previousRuns / TARGETED_PERIOD % general.size()),

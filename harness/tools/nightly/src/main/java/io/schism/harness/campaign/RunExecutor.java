@@ -1,5 +1,6 @@
 package io.schism.harness.campaign;
 
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.campaign.RunProcess.Outcome;
@@ -8,18 +9,23 @@ import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.recognition.Recognition;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.Assessment;
+import io.schism.results.Failure;
 import io.schism.results.FaultWindow;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignRun;
 import io.schism.results.campaign.CampaignRun.Explanation;
+import io.schism.results.campaign.Fingerprint;
+import io.schism.results.campaign.Gate;
+import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
 import io.schism.results.store.RunStoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -59,7 +65,7 @@ final class RunExecutor {
     }
 
     /** Verifies that the campaign can detect a bug, by retrying the canary until it is invalid. */
-    void canary() {
+    void canary(Gate gate) {
         Optional<KnownBugs.Canary> canary = BugCatalog.of(matrix.plugins()).canary();
         if (canary.isEmpty()) {
             progress.accept("no installed system has a canary, so the campaign cannot be valid");
@@ -74,14 +80,32 @@ final class RunExecutor {
         boolean detected =
                 campaignDirectory.runs().stream().anyMatch(run -> run.canary() && run.verdict() == Verdict.INVALID);
         for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !time.stopped(); i++) {
-            detected = executeAndRecord(0, planned).verdict() == Verdict.INVALID;
+            detected = executeAndRecord(0, planned, gate).verdict() == Verdict.INVALID;
         }
     }
 
-    CampaignRun executeAndRecord(int number, PlannedRun planned) {
+    /** Executes a planned run, and repeats it once if it is inconclusive. */
+    void executeWithRetry(int number, PlannedRun planned, Gate gate) {
+        executeAndRecord(number, planned, gate);
+        if (!time.stopped() && !completedNumbers(gate).contains(number)) {
+            progress.accept("        retrying once");
+            executeAndRecord(number, planned, gate);
+        }
+    }
+
+    /** Returns the numbers of the planned runs that need no further attempt. */
+    Set<Integer> completedNumbers(Gate gate) {
+        Set<Integer> attempted = new HashSet<>();
+        return campaignDirectory.runs().stream()
+                .filter(run -> !attempted.add(run.number()) || !run.inconclusive() || gate.rejects(run))
+                .map(CampaignRun::number)
+                .collect(Collectors.toSet());
+    }
+
+    private CampaignRun executeAndRecord(int number, PlannedRun planned, Gate gate) {
         Instant started = Instant.now();
         CampaignRun run = execute(number, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), started);
-        if (time.stopped() && run.verdict() != Verdict.VALID && run.verdict() != Verdict.INVALID) {
+        if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
             // The interruption must not leave an inconclusive run in a campaign that is resumed later.
             process.recorded();
             progress.accept("the interrupted run was inconclusive, and is repeated when the campaign resumes");
@@ -91,8 +115,8 @@ final class RunExecutor {
         process.recorded();
         long left = time.left().toMinutes();
         progress.accept(String.format(
-                "%-7s %4d s  %-22s %-18s %s%s",
-                run.status(),
+                "%-8s %4d s  %-22s %-18s %s%s",
+                gate.status(run),
                 run.duration().toSeconds(),
                 run.target(),
                 run.workload(),
@@ -100,48 +124,51 @@ final class RunExecutor {
                 "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
         if (run.canary()) {
             progress.accept("        " + run.outcome());
-        } else if (run.hasFailure() || run.verdict() != Verdict.VALID) {
-            String bug = run.explanation().bug();
-            progress.accept("        " + (bug.isEmpty() ? "" : "known bug " + bug + ": ") + run.reason());
+            return run;
+        }
+        for (Failure failure : run.failures()) {
+            progress.accept("        " + (gate.accepts(run, failure) ? "accepted " : "")
+                    + Fingerprint.of(run.target(), failure) + ": " + failure.message());
+        }
+        if (run.inconclusive()) {
+            progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "") + run.incomplete());
         }
         return run;
     }
 
-    /**
-     * Executes the run. Unless the run is invalid, also checks it against the latency, outage and error limits of
-     * {@code nightly.yaml}.
-     */
+    /** Executes the run with the limits of {@code nightly.yaml}, which do not apply to the canary. */
     private CampaignRun execute(int number, PlannedRun planned, Instant started) {
+        List<String> arguments =
+                number == 0 ? planned.arguments() : matrix.limits().applyTo(planned.arguments());
         Outcome outcome;
         try {
-            outcome = process.run(planned.arguments());
+            outcome = process.run(arguments);
         } catch (EnvironmentException | RunStoreException e) {
             // A full disk or a lack of memory ends this run, but not the campaign.
-            outcome = new Outcome(
-                    null, String.valueOf(e.getMessage()), "", null, Duration.between(started, Instant.now()));
+            outcome = new Outcome(null, String.valueOf(e.getMessage()), null, Duration.between(started, Instant.now()));
         }
         Path directory = outcome.directory();
-        Map<String, Double> metrics = directory == null
-                ? Map.of()
-                : CampaignRun.metrics(RunStore.open(directory).readVerdict().orElse(null));
-        Optional<Matrix.Limits.Exceeded> exceeded = outcome.verdict() == Verdict.INVALID
-                ? Optional.empty()
-                : matrix.limits().exceeded(metrics);
+        Optional<RunDirectory> stored = Optional.ofNullable(directory).map(RunStore::open);
+        Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
         return new CampaignRun(
                 number,
                 planned.target(),
                 planned.workload(),
                 planned.faults(),
-                process.userArguments(planned.arguments()),
+                process.userArguments(arguments),
                 started,
                 outcome.took().toMillis(),
                 outcome.verdict(),
-                exceeded.map(Matrix.Limits.Exceeded::message).orElse(outcome.reason()),
-                exceeded.map(limit -> "limit: " + limit.id()).orElse(outcome.anomaly()),
+                outcome.reason(),
+                stored.map(RunDirectory::readFailures).orElse(List.of()),
+                result.map(each -> Assessment.of(each).completeness())
+                        .filter(completeness -> completeness.verdict() != Verdict.VALID)
+                        .map(Assessment.Result::reason)
+                        .orElse(""),
                 directory == null
                         ? ""
                         : campaignDirectory.path().relativize(directory).toString(),
-                metrics,
+                CampaignRun.metrics(result.orElse(null)),
                 directory == null ? List.of() : verifiedFaults(planned, directory),
                 directory == null || number == 0 ? Explanation.NONE : Recognition.of(RunStore.open(directory)));
     }

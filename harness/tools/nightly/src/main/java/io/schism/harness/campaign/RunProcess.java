@@ -1,15 +1,12 @@
 package io.schism.harness.campaign;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.AtomicFile;
 import io.schism.results.store.Json;
 import io.schism.results.store.JsonLines;
-import io.schism.results.store.RunStore;
 import io.schism.results.store.RunStoreException;
 import java.io.File;
 import java.io.IOException;
@@ -49,14 +46,12 @@ public final class RunProcess {
      *
      * @param verdict the verdict, or null if the run ended without one
      * @param reason the reason for the verdict, or the error
-     * @param anomaly the checker and anomaly, such as {@code replay: stale-read}; empty unless invalid
      * @param directory the run directory, or null if there is none
      * @param took the duration, including setup and checking
      */
     public record Outcome(
             @Nullable Verdict verdict,
             String reason,
-            String anomaly,
             @Nullable Path directory,
             Duration took) {}
 
@@ -190,11 +185,11 @@ public final class RunProcess {
         boolean inTime = process.map(each -> awaitOrTerminate(each, timeout)).orElse(true);
         Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
         if (!inTime) {
-            return new Outcome(null, "the run did not end within " + timeout.toMinutes() + " min", "", null, took);
+            return new Outcome(null, "the run did not end within " + timeout.toMinutes() + " min", null, took);
         }
         return outcome(out())
                 .map(outcome -> ended(outcome, took))
-                .orElseGet(() -> new Outcome(null, lastError(err()), "", null, took));
+                .orElseGet(() -> new Outcome(null, lastError(err()), null, took));
     }
 
     /** Returns the time after which a run counts as hung. */
@@ -242,12 +237,7 @@ public final class RunProcess {
         Verdict verdict = Verdict.valueOf(
                 Objects.toString(outcome.get("verdict"), "unknown").toUpperCase(Locale.ROOT));
         Path directory = Path.of(Objects.toString(outcome.get("directory"), "")).toAbsolutePath();
-        return new Outcome(
-                verdict,
-                Objects.toString(outcome.get("reason"), ""),
-                verdict == Verdict.INVALID ? anomaly(RunStore.open(directory).readVerdict()) : "",
-                directory,
-                took);
+        return new Outcome(verdict, Objects.toString(outcome.get("reason"), ""), directory, took);
     }
 
     /**
@@ -306,25 +296,5 @@ public final class RunProcess {
         } catch (IOException e) {
             return "the run ended without a verdict, and its log cannot be read: " + e.getMessage();
         }
-    }
-
-    /**
-     * Returns the key that groups similar failures: the first invalid checker and its first anomaly. All transaction
-     * anomalies share one key, because a bug produces one or another by chance.
-     */
-    public static String anomaly(Optional<CheckResult> result) {
-        return result.stream()
-                .flatMap(whole -> whole.parts().stream())
-                .filter(part -> part.verdict() == Verdict.INVALID)
-                .findFirst()
-                .map(part ->
-                        part.checker() + kind(part).map(kind -> ": " + kind).orElse(""))
-                .orElse("unnamed");
-    }
-
-    private static Optional<String> kind(CheckResult part) {
-        return part.details().containsKey("not")
-                ? Optional.of("isolation-anomaly")
-                : part.evidence().stream().findFirst().map(Evidence::title);
     }
 }

@@ -70,6 +70,7 @@ public final class Shrink {
     /** The original setup with only the faults that were active during the violation. */
     private final Setup activeFaultsOnly;
 
+    private final SoughtFailure sought;
     private final String anomaly;
     private final long startNanos = System.nanoTime();
     private volatile boolean stopped;
@@ -108,7 +109,9 @@ public final class Shrink {
         this.budget = budget;
         this.progress = progress;
         this.process = new RunProcess(schism, directory);
-        this.anomaly = RunProcess.anomaly(verdict);
+        this.sought = SoughtFailure.of(run);
+        this.anomaly = sought.key();
+        process.failFast(!sought.amongKnownBugs());
         this.original = Setup.of(info, verifiedFaults(run));
         this.activeFaultsOnly = original.with(activeDuringViolation(run, verdict.orElseThrow(), original.faults()));
         this.smallest = original;
@@ -122,7 +125,7 @@ public final class Shrink {
     }
 
     /** Returns the planned faults that were verified to have taken effect during the run. */
-    private static List<PlannedFault> verifiedFaults(RunDirectory run) {
+    static List<PlannedFault> verifiedFaults(RunDirectory run) {
         Set<Long> verifiedIds = new HashSet<>();
         run.readFaults().stream()
                 .filter(fault -> Boolean.TRUE.equals(fault.happened()))
@@ -366,7 +369,7 @@ public final class Shrink {
 
     /** Runs the setup once and returns whether it produced the same anomaly. */
     private boolean fails(Setup setup) {
-        return attempt(setup).anomaly().equals(anomaly);
+        return sought.occursIn(attempt(setup));
     }
 
     private Outcome attempt(Setup setup) {
@@ -465,6 +468,6 @@ public final class Shrink {
 
     /** Sets whether runs stop at their first violation, which is the default. Call this before {@link #run}. */
     public void failFast(boolean enabled) {
-        process.failFast(enabled);
+        process.failFast(enabled && !sought.amongKnownBugs());
     }
 }

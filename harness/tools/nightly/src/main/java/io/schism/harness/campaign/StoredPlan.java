@@ -84,7 +84,12 @@ record StoredPlan(
         List<List<Object>> usable = targets.stream()
                 .filter(CampaignTarget::usable)
                 .map(target -> List.<Object>of(
-                        target.name(), target.options(), target.workloads(), target.faults(), target.weight()))
+                        target.name(),
+                        target.options(),
+                        target.workloads(),
+                        target.faults(),
+                        target.weight(),
+                        target.allowsTargetedFaults()))
                 .toList();
         byte[] content = Json.line(List.of(name, seed, usable, reruns, history)).getBytes(StandardCharsets.UTF_8);
         try {

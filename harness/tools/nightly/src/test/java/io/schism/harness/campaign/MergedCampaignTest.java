@@ -163,6 +163,7 @@ class MergedCampaignTest {
                 30_000,
                 verdict,
                 "because",
+                List.of(),
                 "",
                 directory,
                 Map.of(),

@@ -9,6 +9,7 @@ import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.run.Sizes;
+import io.schism.results.campaign.Baseline;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignReport;
 import java.io.IOException;
@@ -18,19 +19,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code schism nightly}: runs a campaign of many tests and reports one overall verdict. */
 @Command(
         name = "nightly",
-        subcommands = NightlyMergeCommand.class,
+        subcommands = {NightlyAcceptCommand.class, NightlyMergeCommand.class},
         description = {
             "Run a test campaign over all available workloads, systems, versions, environments and " + "faults.",
             "The report lists failures, commands to reproduce them, and coverage. Run the same command "
@@ -38,8 +39,9 @@ import picocli.CommandLine.ParentCommand;
         },
         footer = {
             "",
-            "Exit codes: 0 valid, 1 invalid, 2 unknown (a run was inconclusive, the canary bug was not "
-                    + "detected, or part of the matrix was not tested)."
+            "Exit codes: 0 valid, 1 invalid (a violation or an exceeded limit that is not in the baseline), 2 unknown "
+                    + "(too many runs were inconclusive, the canary bug was not detected, or part of the matrix was not "
+                    + "tested)."
         })
 @HelpPosition(80)
 public final class NightlyCommand extends Subcommand {
@@ -107,6 +109,9 @@ public final class NightlyCommand extends Subcommand {
     @Option(names = "--no-fail-fast", description = "Let each run continue after its first violation.")
     private boolean noFailFast;
 
+    @Mixin
+    private BaselineOptions baseline = new BaselineOptions();
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
@@ -120,6 +125,7 @@ public final class NightlyCommand extends Subcommand {
                 name.or(planOptions::campaignName)
                         .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString())));
         long limit = bytes(keep);
+        Baseline accepted = baseline.load(plugins(), out::println).orElse(Baseline.EMPTY);
         if (list) {
             usage(() -> Campaign.preview(plugins(), directory, budget, matrix, planOptions, out::println))
                     .forEach(out::println);
@@ -133,6 +139,7 @@ public final class NightlyCommand extends Subcommand {
             return ExitCode.VALID.number();
         }
         campaign.failFast(!noFailFast);
+        campaign.baseline(accepted);
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
             return printResult(campaign.campaignDirectory(), campaign.run(), out);
         }
@@ -143,7 +150,7 @@ public final class NightlyCommand extends Subcommand {
      */
     static int printResult(CampaignDirectory directory, CampaignReport report, PrintWriter out) {
         out.println();
-        out.println(report.verdict().id().toUpperCase(Locale.ROOT) + "  " + report.reason());
+        report.consoleLines().forEach(out::println);
         out.println("report  " + directory.page());
         String summary = System.getenv("GITHUB_STEP_SUMMARY");
         if (summary != null && !summary.isEmpty()) {

@@ -8,6 +8,7 @@ import io.schism.results.campaign.CampaignReport;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,11 +27,16 @@ final class NightlyMergeCommand extends Subcommand {
             description = "Write the merged campaign to DIR/campaigns/NAME (default: ./runs).")
     private Path runs = Path.of("runs");
 
+    @Mixin
+    private BaselineOptions baseline = new BaselineOptions();
+
     @Override
     public Integer call() {
         try {
             CampaignDirectory campaign = CampaignDirectory.named(runs, MergedCampaign.nameOf(shards));
-            CampaignReport report = MergedCampaign.of(plugins(), shards, campaign);
+            CampaignReport report = baseline.load(plugins(), out()::println)
+                    .map(accepted -> MergedCampaign.of(plugins(), shards, campaign, accepted))
+                    .orElseGet(() -> MergedCampaign.of(plugins(), shards, campaign));
             return NightlyCommand.printResult(campaign, report, out());
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));

@@ -1,0 +1,46 @@
+package io.schism.results.campaign;
+
+import io.schism.results.Failure;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * Identifies a kind of failure across runs, campaigns and machines. Users commit fingerprints to their baselines, so
+ * the computation must never change.
+ */
+public final class Fingerprint {
+    private static final int BYTES = 4;
+
+    private Fingerprint() {}
+
+    /**
+     * Returns the name of the known bug that explains the failure, or else eight hex digits of a SHA-256 hash of its
+     * {@linkplain #describe description}.
+     *
+     * @param target the name of the target, such as {@code etcd 3.7.5 read=serializable, local}
+     */
+    public static String of(String target, Failure failure) {
+        if (!failure.bug().isEmpty()) {
+            return failure.bug();
+        }
+        try {
+            byte[] text = describe(target, failure).getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** Returns what a fingerprint covers, such as {@code replay: lost-write on etcd 3.7, local}. */
+    public static String describe(String target, Failure failure) {
+        return failure.checker() + (failure.anomaly().isEmpty() ? "" : ": " + failure.anomaly()) + " on "
+                + series(target);
+    }
+
+    /** Returns the name of a target without its patch version, which changes with every upgrade. */
+    static String series(String target) {
+        return target.replaceFirst("^(\\S+ \\d+\\.\\d+)\\.\\d[^\\s,]*", "$1");
+    }
+}
