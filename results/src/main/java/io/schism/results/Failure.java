@@ -78,6 +78,11 @@ public record Failure(String checker, String anomaly, String bug, long count, St
         return Stream.concat(result.evidence().stream(), result.parts().stream().flatMap(Failure::evidence));
     }
 
+    /** Returns the checker and the anomaly, such as {@code replay: lost-write}. Fingerprints depend on this format. */
+    public String name() {
+        return checker + (anomaly.isEmpty() ? "" : ": " + anomaly);
+    }
+
     /** Returns whether this is an exceeded limit rather than a violation. */
     public boolean exceedsLimit() {
         return checker.equals(Assessment.LIMITS);

@@ -35,8 +35,7 @@ public final class Fingerprint {
 
     /** Returns what a fingerprint covers, such as {@code replay: lost-write on etcd 3.7, local}. */
     public static String describe(String target, Failure failure) {
-        return failure.checker() + (failure.anomaly().isEmpty() ? "" : ": " + failure.anomaly()) + " on "
-                + series(target);
+        return failure.name() + " on " + series(target);
     }
 
     /** Returns the name of a target without its patch version, which changes with every upgrade. */

@@ -1,5 +1,6 @@
 package io.schism.results.web;
 
+import io.schism.results.Failure;
 import io.schism.results.campaign.CampaignDirectory;
 import io.schism.results.campaign.CampaignRun;
 import java.nio.file.Files;
@@ -43,8 +44,8 @@ record CampaignRow(
                         .map(count -> new Count(count.getKey(), count.getValue()))
                         .toList(),
                 runs.stream()
-                        .map(CampaignRun::anomaly)
-                        .filter(anomaly -> !anomaly.isEmpty())
+                        .flatMap(run -> run.failures().stream())
+                        .map(Failure::name)
                         .distinct()
                         .collect(Collectors.joining(", ")));
     }

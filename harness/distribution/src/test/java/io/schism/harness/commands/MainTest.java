@@ -86,6 +86,7 @@ class MainTest {
                         "doctor",
                         "nightly",
                         "shrink",
+                        "bisect",
                         "bugs",
                         "serve",
                         "clean",

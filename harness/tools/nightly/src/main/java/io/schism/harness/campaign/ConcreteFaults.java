@@ -28,10 +28,10 @@ record ConcreteFaults(Path run, Map<Long, String> steps) {
      * Finds the newest trial, or else the original run, that had the anomaly with the setup's nodes and faults. All steps
      * come from that one run, so that its node names are consistent.
      */
-    static Optional<ConcreteFaults> find(Setup setup, String anomaly, Path trials, RunDirectory original) {
+    static Optional<ConcreteFaults> find(Setup setup, SoughtFailure sought, Path trials, RunDirectory original) {
         Set<Long> ids = setup.faults().stream().map(fault -> (long) fault.id()).collect(Collectors.toSet());
         return Stream.concat(RunStore.at(trials).list().stream().map(RunSummary::directory), Stream.of(original))
-                .filter(run -> RunProcess.anomaly(run.readVerdict()).equals(anomaly))
+                .filter(sought::occursIn)
                 .map(run -> of(run, ids, setup.number(Setup.NODES)))
                 .filter(found -> !ids.isEmpty() && found.steps.keySet().equals(ids))
                 .findFirst();

@@ -403,7 +403,7 @@ public final class Shrink {
     private String steps() {
         FaultCatalog catalog = plugins.faults();
         Optional<ConcreteFaults> concrete =
-                ConcreteFaults.find(smallest, anomaly, directory.resolve("runs"), failedRun);
+                ConcreteFaults.find(smallest, sought, directory.resolve("runs"), failedRun);
         List<String> steps = new ArrayList<>();
         steps.add("Start " + Formats.count(smallest.number(Setup.NODES), "node") + " of "
                 + failedRun.readInfo().map(RunInfo::software).orElseThrow()

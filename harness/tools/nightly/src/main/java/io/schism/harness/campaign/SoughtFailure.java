@@ -32,10 +32,10 @@ record SoughtFailure(String key, boolean unexplained, boolean amongKnownBugs) {
     /** Returns whether a run had this failure, whatever else it had. */
     boolean occursIn(RunProcess.Outcome outcome) {
         Path directory = outcome.directory();
-        if (directory == null || outcome.verdict() != Verdict.INVALID) {
-            return false;
-        }
-        RunDirectory run = RunStore.open(directory);
+        return directory != null && outcome.verdict() == Verdict.INVALID && occursIn(RunStore.open(directory));
+    }
+
+    boolean occursIn(RunDirectory run) {
         return run.readVerdict()
                 .filter(result -> run.readFailures().stream()
                         .anyMatch(failure -> key(failure, result).equals(key)
