@@ -1,0 +1,155 @@
+name: Schism nightly
+description: Run a Schism campaign as a CI gate, keep its history between runs, and upload the report.
+inputs:
+  version:
+    description: The release of Schism to install.
+    default: 0.1.0
+  releases-url:
+    description: Where to download it from. Must have vVERSION/schism-VERSION.tar.gz and vVERSION/SHA256SUMS. By default, the releases of this action's repository.
+    default: ""
+  etcd:
+    description: The etcd versions to install, separated by spaces, such as "3.6 3.7".
+    default: ""
+  matrix:
+    description: The path of a nightly.yaml. By default, everything that is installed is tested.
+    default: ""
+  baseline:
+    description: Baselines, one per line. Each is a file or builtin:known-bugs. Without a file, schism-baseline.yaml is used if it exists.
+    default: ""
+  plugin:
+    description: The jar or class directory of your own system, as for --plugin.
+    default: ""
+  budget:
+    description: The time limit of the campaign. Leave 30 minutes to the job's timeout.
+    default: 1h
+  args:
+    description: Further arguments of schism nightly, separated by spaces.
+    default: ""
+  id:
+    description: Names the artifact and the history. Give each campaign of a repository its own.
+    default: schism
+outputs:
+  verdict:
+    description: valid, invalid or unknown; error if Schism could not run the campaign.
+    value: ${{ steps.campaign.outputs.verdict }}
+  directory:
+    description: The campaign's directory, with campaign.html, junit.xml and summary.json.
+    value: ${{ steps.campaign.outputs.directory }}
+
+# Inputs reach the scripts only through the environment, so that they are never interpreted as code.
+runs:
+  using: composite
+  steps:
+    - name: Install Schism
+      shell: bash
+      env:
+        VERSION: ${{ inputs.version }}
+        RELEASES_URL: ${{ inputs.releases-url }}
+        ACTION_REPOSITORY: ${{ github.action_repository }}
+      run: |
+        url=${RELEASES_URL:-https://github.com/$ACTION_REPOSITORY/releases/download}/v$VERSION
+        archive=schism-$VERSION.tar.gz
+        cd "$(mktemp -d "$RUNNER_TEMP/schism-XXXXXX")"
+        for file in "$archive" SHA256SUMS; do
+          if ! curl --fail --silent --show-error --location --retry 3 --output "$file" "$url/$file"; then
+            echo "::error::cannot download $url/$file; check the inputs version and releases-url"
+            exit 1
+          fi
+        done
+        if ! awk -v file="$archive" '$2 == file' SHA256SUMS | sha256sum --check --status; then
+          echo "::error::$archive does not match its checksum in $url/SHA256SUMS"
+          exit 1
+        fi
+        tar -xzf "$archive"
+        echo "$PWD/schism-$VERSION/bin" >>"$GITHUB_PATH"
+
+    - name: Install etcd
+      shell: bash
+      env:
+        ETCD: ${{ inputs.etcd }}
+      run: |
+        read -r -d '' -a versions <<<"$ETCD" || true
+        if [ ${#versions[@]} -gt 0 ]; then
+          schism fetch etcd "${versions[@]}"
+        fi
+
+    - name: Restore earlier campaigns
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/campaign.jsonl
+        key: ${{ inputs.id }}-history-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ inputs.id }}-history-
+
+    - name: Run the campaign
+      id: campaign
+      shell: bash
+      env:
+        ID: ${{ inputs.id }}
+        MATRIX: ${{ inputs.matrix }}
+        BASELINE: ${{ inputs.baseline }}
+        PLUGIN: ${{ inputs.plugin }}
+        BUDGET: ${{ inputs.budget }}
+        ARGS: ${{ inputs.args }}
+      run: |
+        runs=$RUNNER_TEMP/$ID-runs
+        # Keep the history of the last 60 campaigns. Their names sort by date.
+        shopt -s nullglob
+        earlier=("$runs"/campaigns/*)
+        if [ ${#earlier[@]} -gt 60 ]; then
+          rm -rf -- "${earlier[@]:0:${#earlier[@]}-60}"
+        fi
+
+        name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
+        command=(schism ${PLUGIN:+--plugin "$PLUGIN"} nightly --name "$name" --runs "$runs" --budget "$BUDGET")
+        command+=(${MATRIX:+--matrix "$MATRIX"})
+        while read -r baseline; do
+          command+=(${baseline:+--baseline "$baseline"})
+        done <<<"$BASELINE"
+        read -r -d '' -a extra <<<"$ARGS" || true
+        [[ $ARGS == *--keep* ]] || command+=(--keep 2GB)
+
+        # The last step reports the result, after the history is saved and the report is uploaded.
+        status=0
+        "${command[@]}" "${extra[@]}" || status=$?
+        case $status in
+          0) verdict=valid ;;
+          1) verdict=invalid ;;
+          2) verdict=unknown ;;
+          *) verdict=error ;;
+        esac
+        {
+          echo "status=$status"
+          echo "verdict=$verdict"
+          if [ -d "$runs/campaigns/$name" ]; then
+            echo "directory=$runs/campaigns/$name"
+          fi
+        } >>"$GITHUB_OUTPUT"
+
+    - name: Save the history
+      if: steps.campaign.outputs.directory != ''
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/campaign.jsonl
+        key: ${{ inputs.id }}-history-${{ github.run_id }}-${{ github.run_attempt }}
+
+    - name: Upload the report
+      if: steps.campaign.outputs.directory != ''
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.id }}-report-${{ github.run_attempt }}
+        path: |
+          ${{ steps.campaign.outputs.directory }}
+          !${{ steps.campaign.outputs.directory }}/runs/*/latest
+
+    - name: Report the verdict
+      shell: bash
+      env:
+        STATUS: ${{ steps.campaign.outputs.status }}
+        VERDICT: ${{ steps.campaign.outputs.verdict }}
+      run: |
+        if [ "$VERDICT" = error ]; then
+          echo "::error::Schism could not run the campaign (exit code $STATUS); see the log above"
+        elif [ "$VERDICT" != valid ]; then
+          echo "::error::The campaign is $VERDICT; see the job summary, or campaign.html in the artifact"
+        fi
+        exit "$STATUS"
