@@ -402,8 +402,7 @@ public final class Shrink {
     /** Returns the steps to reproduce the failure, with the contribution of each fault. */
     private String steps() {
         FaultCatalog catalog = plugins.faults();
-        Optional<ConcreteFaults> concrete =
-                ConcreteFaults.find(smallest, sought, directory.resolve("runs"), failedRun);
+        Optional<ConcreteFaults> concrete = ConcreteFaults.find(smallest, sought, directory.resolve("runs"), failedRun);
         List<String> steps = new ArrayList<>();
         steps.add("Start " + Formats.count(smallest.number(Setup.NODES), "node") + " of "
                 + failedRun.readInfo().map(RunInfo::software).orElseThrow()
