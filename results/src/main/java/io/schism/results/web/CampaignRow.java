@@ -15,12 +15,20 @@ import java.util.stream.Collectors;
  *
  * @param directory its path relative to the runs directory, escaped for a URL
  * @param page the file name of its page; empty if it has none yet
+ * @param label the verdict, or {@code none} if the campaign has not stored one
  * @param targets the systems, with their versions and settings
  * @param counts the number of runs by verdict, without the canary
- * @param anomalies the distinct anomalies, separated by commas
+ * @param reason the reason for the verdict, or else the distinct anomalies
  */
 record CampaignRow(
-        String name, String directory, String page, List<String> targets, List<Count> counts, String anomalies) {
+        String name,
+        String directory,
+        String page,
+        String verdict,
+        String label,
+        List<String> targets,
+        List<Count> counts,
+        String reason) {
     /** The number of runs with one verdict. */
     record Count(String verdict, long runs) {}
 
@@ -32,6 +40,7 @@ record CampaignRow(
                         run -> run.verdict() == null ? "unknown" : run.verdict().id(),
                         TreeMap::new,
                         Collectors.counting()));
+        ResultFile summary = ResultFile.read(campaign.path().resolve("summary.json"));
         Path path = campaign.path();
         return new CampaignRow(
                 campaign.day(),
@@ -39,14 +48,17 @@ record CampaignRow(
                 Files.isRegularFile(campaign.page())
                         ? String.valueOf(campaign.page().getFileName())
                         : "",
+                summary.verdict(),
+                summary.text("verdict").isPresent() ? summary.verdict() : "none",
                 runs.stream().map(CampaignRun::target).distinct().sorted().toList(),
                 counts.entrySet().stream()
                         .map(count -> new Count(count.getKey(), count.getValue()))
                         .toList(),
-                runs.stream()
-                        .flatMap(run -> run.failures().stream())
-                        .map(Failure::name)
-                        .distinct()
-                        .collect(Collectors.joining(", ")));
+                summary.text("reason")
+                        .orElseGet(() -> runs.stream()
+                                .flatMap(run -> run.failures().stream())
+                                .map(Failure::name)
+                                .distinct()
+                                .collect(Collectors.joining(", "))));
     }
 }

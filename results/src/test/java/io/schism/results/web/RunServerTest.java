@@ -81,14 +81,16 @@ class RunServerTest {
         Path tuning = directory.resolve("runs/tune/20261206");
         Files.writeString(tuning.resolve("tune.html"), "<h1>Timeouts</h1>");
         Files.writeString(tuning.resolve("tune.json"), """
-                {"verdict":"valid","reason":"Change to <300 ms/6 s>.","conditions":"store 1.2, 3 nodes"}""");
+                {"verdict":"valid","decision":"change","reason":"Change to <300 ms/6 s>.","conditions":"store 1.2, 3 nodes"}""");
         Files.writeString(directory.resolve("runs/tune/20261205/tune.json"), "{\"verdict\":\"val");
 
         assertThat(get("/"))
-                .contains(">1 invalid<", ">1 valid<", "store 1.2, local, read&#x3D;stale", "replay: stale-read")
+                .contains(">none<", ">1 invalid, 1 valid<", "store 1.2, local, read&#x3D;stale", "replay: stale-read")
                 .contains("store 1.2, 3 nodes", "Change to &lt;300 ms/6 s&gt;.", "/runs/tune/20261206/tune.html")
-                .contains("no result: still running, or interrupted", "/?all=true")
+                .contains(">change<", "no result: still running, or interrupted", "/?all=true")
                 .doesNotContain("the canary", "20261201");
+        Files.writeString(campaign.resolve("summary.json"), "{\"verdict\":\"valid\",\"reason\":\"all accepted\"}");
+        assertThat(get("/")).contains("chip valid\">valid<", "all accepted");
         assertThat(get("/?all=true")).contains("20261201");
         assertThat(get("/runs/tune/20261206/tune.html")).contains("text/html");
     }
