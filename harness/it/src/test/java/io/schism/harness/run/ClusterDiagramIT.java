@@ -164,7 +164,7 @@ class ClusterDiagramIT {
                     + " level.value = 2; level.dispatchEvent(new Event('change'))");
             assertThat(text(browser, ".log .matches")).isEqualTo("18 of 1,350 entries");
 
-            press(browser, ".timeline .failing", "Enter");
+            press(browser, ".bar.failing", "Enter");
             assertThat(text(browser, CURRENT)).contains("violation");
 
             browser.evaluate("navigator.clipboard.writeText = async text => { window.copied = text; };"
