@@ -226,7 +226,7 @@ public record RunConfiguration(
         map.put("disk-budget", Sizes.format(soak.diskBudget()));
         map.put("preload", soak.preload() == 0 ? null : Sizes.format(soak.preload()));
         map.put("track-heap", soak.trackHeap());
-        map.putAll(limits.options());
+        Limits.OPTIONS.forEach(option -> map.put(option, limits.options().get(option)));
         return map;
     }
 

@@ -38,11 +38,15 @@ class EndToEndTest {
     /** The seeded bug: a transfer reads and then writes without a transaction, so concurrent transfers collide. */
     @Test
     void reportsInvalidWhenTransfersAreNotAtomic() throws IOException {
-        CommandRun run =
-                runWhile(Set.of(ExitCode.UNKNOWN, ExitCode.VALID), 2, "--nodes 1 --workload bank-naive --faults none");
+        CommandRun run = runWhile(
+                Set.of(ExitCode.UNKNOWN, ExitCode.VALID),
+                2,
+                "--nodes 1 --workload bank-naive --faults none --max-outage 1h");
 
         Path directory = assertVerdict(run, ExitCode.INVALID, "invalid");
-        assertThat(directory.resolve("verdict.json")).content().contains("Inconsistent totals");
+        assertThat(directory.resolve("verdict.json"))
+                .content()
+                .contains("Inconsistent totals", "the longest outage was");
     }
 
     /** Doubles the time limit while the result is inconclusive. On a busy machine, a short run completes too little. */

@@ -37,6 +37,8 @@ class TestCommandTest {
                 "--rate -1 | --rate (-1) must not be negative; use 0 for no limit",
                 "--time-limit -5s | 30s",
                 "--time-limit 0s | --time-limit (0s) must be positive",
+                "--max-p99 0s | --max-p99 (0s) must be positive",
+                "--max-errors 0.01 | --max-errors (0.01) is not a percentage",
                 "--nodes 0 | --nodes (0) must be between 1 and",
                 "--nodes 1 --faults partition | partition",
                 "--faults partion | partition",
