@@ -191,10 +191,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                       if (!element || element.disabled) return null;
                       element.scrollIntoView({block: 'nearest'});
                       window.hit = false;
-                      element.addEventListener('click', () => window.hit = true);
+                      window.onclick = event => window.hit = event.composedPath().some(part => part.matches?.('%1$s'));
                       const box = element.getBoundingClientRect();
                       return [box.x + box.width / 2, box.y + box.height / 2];
-                    })(document.querySelector('%s'))""".formatted(selector));
+                    })(document.querySelector('%1$s'))""".formatted(selector));
             for (String type : List.of("mousePressed", "mouseReleased")) {
                 call(
                         "Input.dispatchMouseEvent",

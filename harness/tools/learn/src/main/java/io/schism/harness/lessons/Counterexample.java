@@ -8,6 +8,7 @@ import io.schism.harness.lessons.Phrases.Phrase;
 import io.schism.results.RunRecord;
 import io.schism.results.metrics.RecordedCall;
 import io.schism.results.timeline.EvidenceCalls;
+import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -54,7 +55,7 @@ final class Counterexample {
         return switch (evidence.title()) {
             case "stale", "lost" ->
                 missingElement(Objects.requireNonNull(evidence.details().get("element")));
-            case "nonlinearizable" -> staleRead();
+            case "nonlinearizable" -> calls.stream().anyMatch(call -> version(call) >= 0) ? staleRead() : staleValue();
             case "duplicate-elements" -> duplicateAppend();
             case "wrong-total" -> wrongTotal();
             case "lock-held-twice" -> lockHeldTwice();
@@ -116,6 +117,28 @@ final class Counterexample {
                 .min(Comparator.comparing(
                         timeline -> timeline.get(1).arguments().get(4).equals(0L)))
                 .orElse(List.of());
+    }
+
+    /** Describes a read of a plain register that missed a write which was acknowledged before the read began. */
+    private List<Phrase> staleValue() {
+        long failing = evidence.completedAt().orElse(-1);
+        return calls.stream()
+                .filter(read -> read.invocation().f().equals("read") && end(read) == failing)
+                .flatMap(read -> calls.stream()
+                        .filter(write -> write.invocation().f().equals("write") && write.outcome() == Operation.Type.OK)
+                        .filter(write -> end(write) < read.invocation().time())
+                        .max(Comparator.comparingLong(Counterexample::end))
+                        .filter(write -> !value(write).equals(value(read)))
+                        .map(write -> List.of(
+                                Phrase.of("saw.wrote", at(end(write)), value(write), node(write)),
+                                Phrase.of("saw.read", at(read.invocation().time()), value(read), node(read))))
+                        .stream())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private static String value(RecordedCall call) {
+        return OperationText.value(Objects.requireNonNull(call.completion()).value());
     }
 
     /** Returns whether the read began after the write was acknowledged, yet returned an older version. */

@@ -3,6 +3,7 @@ package io.schism.harness.lessons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** An experiment that a lesson runs to answer a question. Immutable. */
 public sealed interface Experiment {
@@ -27,7 +28,12 @@ public sealed interface Experiment {
         /** The leader changes repeatedly. */
         MANY_LEADERS,
         /** The run was inconclusive and may be retried. */
-        INCONCLUSIVE
+        INCONCLUSIVE;
+
+        /** Returns the key of the sentence that announces this outcome. */
+        String key() {
+            return "outcome." + name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     /**
@@ -37,6 +43,14 @@ public sealed interface Experiment {
      * @param requiredEvent the event that must occur for a valid run to be conclusive
      */
     record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
+        /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
+        private static final int OVERHEAD_SECONDS = 14;
+
+        /** Returns the approximate duration of a run whose workload has the given time limit. */
+        public static long expectedSeconds(Duration timeLimit) {
+            return timeLimit.toSeconds() + OVERHEAD_SECONDS;
+        }
+
         /** Returns the value of {@code --system}, which the arguments must include. */
         String system() {
             List<String> words = List.of(arguments.split(" "));
@@ -86,6 +100,28 @@ public sealed interface Experiment {
             return new Simulated(side.length() + other.length(), true, Duration.ofSeconds(1), cut, expected);
         }
     }
+
+    /**
+     * A step-by-step simulation of Raft's log replication, in which n1 starts as the leader of term 1. A message is
+     * delivered only if the script says so.
+     *
+     * @param rule when a leader commits an entry and acknowledges it to the client
+     * @param script the steps, with nodes as numbers: {@code write LEADER VALUE}, {@code send LEADER FOLLOWERS},
+     *     {@code elect CANDIDATE VOTERS}, {@code crash NODE} and {@code start NODE}; for example {@code send 1 23}
+     */
+    record Replicated(int nodes, CommitRule rule, List<String> script, Outcome expected) implements Experiment {
+        public Replicated {
+            script = List.copyOf(script);
+        }
+    }
+
+    /**
+     * The condition for committing an entry, and with it all earlier ones.
+     *
+     * @param copies the number of nodes that must store the entry, including the leader
+     * @param ownTermOnly whether the entry must be from the leader's own term, as Raft requires
+     */
+    record CommitRule(int copies, boolean ownTermOnly) {}
 
     /**
      * A hand-written history of one register with initial value 0, checked by the same checker as real runs.

@@ -13,7 +13,6 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
 import io.schism.results.metrics.RecordedCall;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +29,6 @@ public final class Inspection {
      */
     public static LessonResult of(ClusterRun experiment, RunOutcome run) {
         RunRecord record = run.record();
-        Optional<Path> report = Optional.of(run.directory().resolve("report.html"));
         List<RoleChange> elections = electionsDuringFaults(record);
         long conflicts = count(record, Inspection::isConflict);
         long indeterminate = count(record, call -> call.outcome() == Operation.Type.INFO);
@@ -45,13 +43,13 @@ public final class Inspection {
                 };
         Verdict verdict = run.result().verdict();
         if (verdict == Verdict.UNKNOWN || (verdict == Verdict.VALID && !conclusive)) {
-            return new LessonResult(Outcome.INCONCLUSIVE, List.of(), report);
+            return result(Outcome.INCONCLUSIVE, List.of(), run);
         }
         List<Phrase> timeline = events(record, elections);
         if (verdict == Verdict.INVALID) {
             timeline.addAll(Counterexample.of(record));
             timeline.sort(Comparator.comparingLong(Inspection::timeOf));
-            return new LessonResult(Outcome.INVALID, timeline, report);
+            return result(Outcome.INVALID, timeline, run);
         }
         if (experiment.requiredEvent() == RequiredEvent.CONFLICT) {
             timeline.add(Phrase.of("saw.refused", conflicts));
@@ -64,7 +62,16 @@ public final class Inspection {
         }
         boolean testsLeadership = experiment.expected() != Outcome.VALID && experiment.expected() != Outcome.INVALID;
         Outcome leadershipOutcome = elections.isEmpty() ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
-        return new LessonResult(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, report);
+        return result(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, run);
+    }
+
+    private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run) {
+        long end = run.record().activity().end();
+        return new LessonResult(
+                outcome,
+                timeline,
+                Optional.of(run.directory().resolve("report.html")),
+                Optional.of(Illustration.ofRun(run.record(), end, timeline, outcome == Outcome.INVALID)));
     }
 
     private static List<Phrase> events(RunRecord run, List<RoleChange> elections) {

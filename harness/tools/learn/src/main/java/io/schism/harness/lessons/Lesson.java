@@ -57,6 +57,11 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
                 .toList();
     }
 
+    /** Returns whether the lesson starts no servers. */
+    public boolean simulated() {
+        return systems().isEmpty();
+    }
+
     /** Returns the maximum score: one point per question. */
     public int points() {
         return scenes.size();

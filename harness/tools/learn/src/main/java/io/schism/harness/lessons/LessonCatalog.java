@@ -1,8 +1,10 @@
 package io.schism.harness.lessons;
 
 import io.schism.harness.lessons.Experiment.ClusterRun;
+import io.schism.harness.lessons.Experiment.CommitRule;
 import io.schism.harness.lessons.Experiment.HandWritten;
 import io.schism.harness.lessons.Experiment.Outcome;
+import io.schism.harness.lessons.Experiment.Replicated;
 import io.schism.harness.lessons.Experiment.RequiredEvent;
 import io.schism.harness.lessons.Experiment.Simulated;
 import io.schism.harness.lessons.Lesson.Prediction;
@@ -68,6 +70,10 @@ public final class LessonCatalog {
                     "1>3", "1>4", "1>5", "2>3", "2>4", "2>5", "3>1", "3>2", "3>4", "3>5", "4>1", "4>2", "4>3", "4>5",
                     "5>1", "5>2", "5>3", "5>4"),
             Outcome.UNAVAILABLE);
+
+    /** A script in which the leader crashes before any follower has its entry, and returns after an election. */
+    private static final String CRASH_BEFORE_SENDING =
+            "write 1 A, crash 1, elect 2 3, write 2 B, send 2 3, start 1, send 2 1";
 
     private static final List<Lesson> ALL = List.of(
             new Lesson(
@@ -222,11 +228,44 @@ public final class LessonCatalog {
                                             THREE_OF_FIVE_LOST,
                                             THREE_OF_FIVE_LOST,
                                             new Simulated(
-                                                    3,
-                                                    true,
-                                                    Duration.ofSeconds(1),
-                                                    List.of(),
-                                                    Outcome.SAME_LEADER))))));
+                                                    3, true, Duration.ofSeconds(1), List.of(), Outcome.SAME_LEADER))))),
+            new Lesson(
+                    17,
+                    0,
+                    List.of(
+                            new Prediction(
+                                    "survive",
+                                    'b',
+                                    replicated(
+                                            3,
+                                            2,
+                                            true,
+                                            "write 1 A, send 1 2, crash 1, elect 3 2, elect 2 3, send 2 3",
+                                            Outcome.VALID)),
+                            new Prediction(
+                                    "predict", 'b', replicated(3, 1, true, CRASH_BEFORE_SENDING, Outcome.INVALID)),
+                            new Remedy(
+                                    "fix",
+                                    'b',
+                                    List.of(
+                                            replicated(3, 1, true, CRASH_BEFORE_SENDING, Outcome.INVALID),
+                                            replicated(3, 2, true, CRASH_BEFORE_SENDING, Outcome.VALID))))),
+            new Lesson(
+                    18,
+                    0,
+                    List.of(
+                            new Prediction(
+                                    "predict",
+                                    'b',
+                                    earlierTerm(3, false, "send 1 23", ", send 5 234", Outcome.INVALID)),
+                            new Remedy(
+                                    "fix",
+                                    'b',
+                                    List.of(
+                                            earlierTerm(4, false, "send 1 234", ", send 5 234", Outcome.INVALID),
+                                            earlierTerm(3, true, "write 1 C, send 1 23", "", Outcome.VALID))),
+                            new Prediction(
+                                    "early", 'a', earlierTerm(3, true, "send 1 23", ", send 5 234", Outcome.VALID)))));
 
     private LessonCatalog() {}
 
@@ -244,6 +283,24 @@ public final class LessonCatalog {
 
     private static Prediction written(String name, char correctChoice, Outcome expected, String... requests) {
         return new Prediction(name, correctChoice, new HandWritten(List.of(requests), expected));
+    }
+
+    private static Replicated replicated(int nodes, int copies, boolean ownTermOnly, String script, Outcome expected) {
+        return new Replicated(nodes, new CommitRule(copies, ownTermOnly), List.of(script.split(", ")), expected);
+    }
+
+    /**
+     * Simulates figure 8 of the Raft paper: n1 returns as leader with an entry of an earlier term, and crashes again.
+     * Then n5, which has a conflicting entry, runs for leader.
+     *
+     * @param asLeader what n1 does before its second crash
+     * @param afterElection the steps after that election, each preceded by a comma
+     */
+    private static Replicated earlierTerm(
+            int copies, boolean ownTermOnly, String asLeader, String afterElection, Outcome expected) {
+        String script = "write 1 A, send 1 2, crash 1, elect 5 34, write 5 B, crash 5, start 1, elect 1 234, "
+                + asLeader + ", crash 1, start 5, elect 5 234" + afterElection;
+        return replicated(5, copies, ownTermOnly, script, expected);
     }
 
     /** Simulates a one-way partition: n3 can send but not receive. */

@@ -3,15 +3,17 @@ package io.schism.harness.lessons;
 import io.schism.harness.lessons.Experiment.ClusterRun;
 import io.schism.harness.lessons.Experiment.HandWritten;
 import io.schism.harness.lessons.Experiment.Outcome;
+import io.schism.harness.lessons.Experiment.Replicated;
 import io.schism.harness.lessons.Experiment.Simulated;
 import io.schism.harness.lessons.Lesson.Prediction;
 import io.schism.harness.lessons.Lesson.Remedy;
 import io.schism.harness.lessons.Lesson.Scene;
 import io.schism.harness.lessons.Phrases.Phrase;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** One playthrough of a lesson, from the first question to the score. Single-use and not thread-safe. */
 public final class Playthrough {
@@ -30,6 +32,28 @@ public final class Playthrough {
     public interface Learner {
         /** Displays one or more paragraphs to the learner. */
         void display(String text);
+
+        /** Displays the response to an answer. */
+        default void respond(String text, boolean correct) {
+            display(text);
+        }
+
+        /** Displays a question. {@code choices} are in the order of their letters. */
+        default void ask(Scene scene, String question, List<String> choices) {
+            display(question);
+            display(IntStream.range(0, choices.size())
+                    .mapToObj(i -> "  " + (char) ('a' + i) + "  " + choices.get(i))
+                    .collect(Collectors.joining("\n")));
+        }
+
+        /** Displays the result of an experiment. */
+        default void show(Experiment experiment, LessonResult result, Phrases phrases) {
+            display(phrases.format(result.outcome().key()));
+            if (!result.timeline().isEmpty()) {
+                display(result.timeline().stream().map(phrases::format).collect(Collectors.joining("\n")));
+            }
+            result.report().ifPresent(page -> display(phrases.format("report", page)));
+        }
 
         /**
          * Waits for the learner's choice, a letter starting at {@code a}. Returns empty in non-interactive mode.
@@ -100,11 +124,14 @@ public final class Playthrough {
         char answer = ask(scene, order);
         Optional<LessonResult> observation = observe(scene.experiment());
         observation.ifPresent(result -> {
-            show(result);
+            learner.show(scene.experiment(), result, phrases);
             boolean correct = answer == scene.correctChoice();
             points += correct ? 1 : 0;
             if (interactive) {
-                print(correct ? "right" : "wrong", order.label(scene.correctChoice()));
+                String verdict = phrases.format(correct ? "right" : "wrong", order.label(scene.correctChoice()));
+                learner.respond(
+                        correct ? verdict : verdict + " " + phrases.format(scene.name() + "." + answer + ".why"),
+                        correct);
             }
             print(scene.name() + ".why");
         });
@@ -121,8 +148,8 @@ public final class Playthrough {
             if (observation.isEmpty()) {
                 return false;
             }
-            show(observation.get());
-            print(scene.name() + "." + answer + ".why");
+            learner.show(change, observation.get(), phrases);
+            learner.respond(phrases.format(scene.name() + "." + answer + ".why"), answer == scene.correctChoice());
             if (answer == scene.correctChoice()) {
                 points++;
                 return true;
@@ -134,11 +161,12 @@ public final class Playthrough {
 
     /** Asks the question and returns the chosen answer's letter in the lesson's text file, not its shuffled letter. */
     private char ask(Scene scene, ChoiceOrder order) {
-        String choices = order.keys().stream()
-                .map(key -> "  " + order.label(key) + "  " + phrases.format(scene.name() + "." + key))
-                .collect(Collectors.joining("\n"));
-        learner.display(phrases.format(scene.name() + ".question"));
-        learner.display(choices);
+        learner.ask(
+                scene,
+                phrases.format(scene.name() + ".question"),
+                order.keys().stream()
+                        .map(key -> phrases.format(scene.name() + "." + key))
+                        .toList());
         Optional<Character> answer = learner.choose(order.keys().size());
         if (answer.isEmpty()) {
             interactive = false;
@@ -158,7 +186,7 @@ public final class Playthrough {
                 return Optional.of(observation);
             }
             if (observation.outcome() == Outcome.INVALID) {
-                show(observation);
+                learner.show(experiment, observation, phrases);
                 print("not-expected");
                 return Optional.empty();
             }
@@ -171,20 +199,18 @@ public final class Playthrough {
     }
 
     private LessonResult attempt(Experiment experiment, int attempt) {
+        if (experiment instanceof Replicated replicated) {
+            return SimulatedReplication.of(replicated);
+        }
         if (experiment instanceof Simulated simulated) {
+            if (!lesson.simulated()) {
+                print("simulated");
+            }
             return SimulatedElections.of(simulated);
         }
         return experiment instanceof HandWritten written
                 ? WrittenHistory.of(written)
                 : runner.attempt((ClusterRun) experiment, attempt);
-    }
-
-    private void show(LessonResult observation) {
-        print("outcome." + observation.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        if (!observation.timeline().isEmpty()) {
-            learner.display(observation.timeline().stream().map(phrases::format).collect(Collectors.joining("\n")));
-        }
-        observation.report().ifPresent(page -> print("report", page));
     }
 
     private void print(String key, Object... arguments) {

@@ -1,5 +1,6 @@
 package io.schism.harness.lessons;
 
+import io.schism.checkers.history.History;
 import io.schism.harness.lessons.Experiment.Outcome;
 import io.schism.harness.lessons.Experiment.Simulated;
 import io.schism.harness.lessons.Phrases.Phrase;
@@ -7,10 +8,17 @@ import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Simulation;
 import io.schism.harness.simulation.Step;
 import io.schism.harness.simulation.Step.Kind;
+import io.schism.nemesis.target.Link;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.RoleChange.Role;
+import io.schism.results.RunRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Runs a {@link Simulated} experiment deterministically, in virtual time. */
 final class SimulatedElections {
@@ -27,6 +35,17 @@ final class SimulatedElections {
     private static final int MAX_LINES = 7;
     private static final Set<Kind> DISPLAYED_KINDS = Set.of(Kind.CAMPAIGNS, Kind.LEADS, Kind.STEPS_DOWN);
 
+    /** The term that {@link Simulation#lead} starts with. */
+    private static final long FIRST_TERM = 1;
+
+    /** The role that a node has after a step. */
+    private static final Map<Kind, Role> ROLES = Map.of(
+            Kind.CAMPAIGNS, Role.CANDIDATE,
+            Kind.LEADS, Role.LEADER,
+            Kind.FOLLOWS, Role.FOLLOWER,
+            Kind.VOTES, Role.FOLLOWER,
+            Kind.STEPS_DOWN, Role.FOLLOWER);
+
     private final List<Step> steps = new ArrayList<>();
 
     static LessonResult of(Simulated experiment) {
@@ -40,6 +59,7 @@ final class SimulatedElections {
         simulation.lead(0);
         simulation.run(WARM_UP);
         steps.clear();
+        long cutAt = simulation.time().toNanos();
         for (String link : experiment.cut()) {
             simulation.cut(link.charAt(0) - '1', link.charAt(2) - '1');
         }
@@ -52,7 +72,36 @@ final class SimulatedElections {
         Outcome outcome = leaders > 2
                 ? Outcome.MANY_LEADERS
                 : !available ? Outcome.UNAVAILABLE : leaders == 0 ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
-        return LessonResult.of(outcome, timeline(leaders));
+        List<Phrase> timeline = timeline(leaders);
+        return LessonResult.of(outcome, timeline, Illustration.ofRun(record(experiment, cutAt), end, timeline, false));
+    }
+
+    /** Returns the simulation in the form of a recorded run, with its roles and its partition but without calls. */
+    private RunRecord record(Simulated experiment, long cutAt) {
+        List<String> nodes = IntStream.range(0, experiment.nodes())
+                .mapToObj(SimulatedElections::name)
+                .toList();
+        List<RoleChange> roles = new ArrayList<>();
+        nodes.forEach(node -> roles.add(
+                new RoleChange(node, 0, 0, node.equals(nodes.get(0)) ? Role.LEADER : Role.FOLLOWER, FIRST_TERM)));
+        for (Step step : steps) {
+            Role role = ROLES.get(step.kind());
+            if (role != null) {
+                roles.add(new RoleChange(name(step.node()), step.nanos(), step.nanos(), role, step.term()));
+            }
+        }
+        List<Link> cut = experiment.cut().stream()
+                .map(link -> new Link("n" + link.charAt(0), "n" + link.charAt(2)))
+                .toList();
+        List<FaultWindow> faults = cut.isEmpty()
+                ? List.of()
+                : List.of(new FaultWindow(
+                        1, "partition", "", "partition", nodes, null, cutAt, null, true, "", "", null, List.of(), cut));
+        return new RunRecord(Illustration.imaginaryRun(nodes), History.of(List.of()), faults, null, List.of(), roles);
+    }
+
+    private static String name(int node) {
+        return "n" + (node + 1);
     }
 
     private List<Phrase> timeline(long leaders) {
@@ -62,7 +111,7 @@ final class SimulatedElections {
         List<Phrase> timeline = new ArrayList<>();
         for (Step step : displayedSteps.subList(0, Math.min(MAX_LINES, displayedSteps.size()))) {
             timeline.add(Phrase.of(
-                    "step." + step.kind().id(), Counterexample.at(step.nanos()), "n" + (step.node() + 1), step.term()));
+                    "step." + step.kind().id(), Counterexample.at(step.nanos()), name(step.node()), step.term()));
         }
         if (displayedSteps.size() > MAX_LINES) {
             timeline.add(Phrase.of("step.more", OBSERVATION_TIME.toSeconds(), leaders));

@@ -8,6 +8,8 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.lessons.Experiment.HandWritten;
 import io.schism.harness.lessons.Experiment.Outcome;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the history of a {@link HandWritten} experiment for linearizability. */
 final class WrittenHistory {
+    /** The clients, as the questions name them. */
+    private static final List<String> CLIENTS = List.of("Anna", "Ben", "Carla");
+
+    /** The nanoseconds in one unit of a request's times. */
+    private static final long TIME_UNIT = 100_000_000;
+
     private WrittenHistory() {}
 
     static LessonResult of(HandWritten experiment) {
@@ -32,9 +40,13 @@ final class WrittenHistory {
         for (Operation operation : operations) {
             numbered.add(operation.withIndex(numbered.size()));
         }
+        History history = History.of(numbered);
+        RunInfo info = Illustration.imaginaryRun(
+                CLIENTS.subList(0, experiment.requests().size()));
+        RunRecord run = new RunRecord(info, history, List.of(), null, List.of(), List.of());
         Verdict verdict = CheckerCatalog.named(
                         "register", CheckerOptions.ofDefaults().withInitial(0L))
-                .check(History.of(numbered), Budget.ofDefaults())
+                .check(history, Budget.ofDefaults())
                 .verdict();
         return LessonResult.of(
                 switch (verdict) {
@@ -42,10 +54,11 @@ final class WrittenHistory {
                     case INVALID -> Outcome.INVALID;
                     case UNKNOWN -> Outcome.INCONCLUSIVE;
                 },
-                List.of());
+                List.of(),
+                Illustration.ofHistory(run, run.activity().end(), verdict == Verdict.INVALID));
     }
 
     private static Operation operation(String time, int client, Operation.Type type, String f, @Nullable Long value) {
-        return new Operation(0, Long.parseLong(time), client, type, f, null, value, null);
+        return new Operation(0, Long.parseLong(time) * TIME_UNIT, client, type, f, null, value, null);
     }
 }

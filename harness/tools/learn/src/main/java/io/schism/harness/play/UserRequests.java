@@ -35,6 +35,7 @@ final class UserRequests implements Generator {
     private long loadOperations;
     private long lastLoadTime;
     private long uncheckedReads;
+    private boolean initialized;
     private boolean finished;
 
     /**
@@ -69,17 +70,25 @@ final class UserRequests implements Generator {
     /** What the page shows. {@code calls} are the latest requests of the user, oldest first. */
     record State(Load load, long nextValue, List<Call> calls, long uncheckedReads) {}
 
-    /** Creates a generator that starts by writing 0, so that the user's first read has something to return. */
+    /**
+     * Creates a generator that starts by writing until a write succeeds, or the user writes. An indeterminate write may
+     * take effect at any later time, so reading its value could never be shown to be stale.
+     */
     UserRequests(int nodes, Load load) {
         this.load = load;
         for (int node = 0; node < nodes; node++) {
             queues.add(new ArrayDeque<>());
         }
-        write(0);
+        enqueueWrite(0);
     }
 
     /** Queues a write of the next number. No value repeats, so each read identifies the write that it saw. */
     synchronized void write(int node) {
+        initialized = true;
+        enqueueWrite(node);
+    }
+
+    private void enqueueWrite(int node) {
         enqueue(node, new Task(PlayWorkload.WRITE, PlayWorkload.USER_KEY, nextValue));
         nextValue++;
     }
@@ -175,6 +184,12 @@ final class UserRequests implements Generator {
                             Objects.toString(event.error(), ""),
                             unchecked)
                     : call);
+            if (!initialized && !finished && event.f().equals(PlayWorkload.WRITE)) {
+                initialized = event.type() == Operation.Type.OK;
+                if (!initialized && queues.get(thread).size() < MAX_QUEUED) {
+                    enqueueWrite(thread);
+                }
+            }
         }
         return this;
     }

@@ -15,6 +15,14 @@ function actionsFor(selected, frame) {
   return actions.map(([action, matches, nodes = selected]) => ({ action, nodes, active: frame.faults.find(matches)?.id }));
 }
 
+/** Marks a button as busy until its fault shows and the button is redrawn, or for 2 s. Ignores clicks in the meantime. */
+function whileBusy(element, command) {
+  if (element.ariaBusy !== "true") {
+    element.ariaBusy = "true";
+    command().then(accepted => setTimeout(() => { element.ariaBusy = null; }, accepted ? 2000 : 0));
+  }
+}
+
 /** Shows what can be done to the selected node or link. `offer` is null unless the cluster accepts commands. */
 function drawInspector(selected, frame, offer) {
   const actions = offer && selected.length ? actionsFor(selected, frame) : [];
@@ -28,7 +36,7 @@ function drawInspector(selected, frame, offer) {
       h("div", { class: "buttons", role: "group" }, actions.map(({ action, nodes, active }) => button(
         action + "-" + nodes.join("-"),
         t((active ? "undo." : "do.") + action, ...nodes),
-        () => active ? send("heal", { id: active }) : send("inject", { action, nodes }),
+        event => whileBusy(event.currentTarget, () => active ? send("heal", { id: active }) : send("inject", { action, nodes })),
         { class: active ? "undo" : null, disabled: !!offer.unavailable[action], title: offer.unavailable[action] || t("about." + action, ...nodes) }))),
       reasons.map(([reason, [{ action, nodes }]]) => h("p", { class: "hint" }, t("do." + action, ...nodes) + ": " + reason)),
     ];

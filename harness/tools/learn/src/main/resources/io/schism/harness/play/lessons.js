@@ -24,17 +24,18 @@ function question(entry, index) {
 }
 
 function experiment(entry, index, looking, onLook) {
-  return h("div", { class: "experiment" + (entry.violation ? " violated" : "") }, h("b", {}, entry.text),
-    h("ol", {}, entry.lines.map((line, i) => h("li", {}, button("look-" + index + "-" + i, line, () => onLook(entry.look, i),
+  return h("div", { class: "experiment" + (entry.violation ? " violated" : "") }, h("small", {}, entry.source), h("b", {}, entry.text),
+    h("ol", {}, entry.lines.map((line, i) => h("li", {}, button("look-" + index + "-" + i, line, () => onLook(entry, i),
       { "aria-pressed": String(looking?.name === entry.look && looking.line === i) })))),
     h("p", { class: "hint" }, entry.lines.length > 0 && t("lessons.look") + " ",
       entry.report && h("a", { href: entry.report, target: "_blank" }, t("report"))));
 }
 
-/** Draws the list of lessons, or the lesson in progress. onLook(name, line) shows one line of an experiment in the diagram. */
+/** Draws the list of lessons, or the lesson in progress. onLook(entry, line) shows one line of an experiment in the diagram. */
 function drawLessons({ catalog, current }, looking, onLook) {
-  const panel = $("lessons"), before = panel.shown ?? 0;
+  const panel = $("lessons"), before = panel.shown ?? 0, scrolled = panel.scrollTop;
   panel.hidden = false;
+  document.body.classList.toggle("choosing", !current);
   const rebuilt = render(panel, [catalog, current, looking?.name, looking?.line], () => !current ? lessonList(catalog) : [
     button("leave", "← " + t("lessons.all"), () => send("leave"), { class: "quiet" }),
     h("h2", {}, current.title), h("p", { class: "hint" }, current.summary),
@@ -44,11 +45,18 @@ function drawLessons({ catalog, current }, looking, onLook) {
     current.finished && button("done", t("lessons.all"), () => send("leave"), { class: "primary" }),
   ]);
   panel.shown = current ? current.entries.length : 0;
+  if (rebuilt) {
+    panel.scrollTop = panel.shown && before ? scrolled : 0;
+  }
   if (rebuilt && before > 0 && panel.shown > before) {
     // Continue reading, and tabbing, at the first new entry.
     const next = panel.querySelectorAll(".step")[before];
     next.tabIndex = -1;
     next.focus({ preventScroll: true });
-    next.scrollIntoView({ block: "start" });
+    if (getComputedStyle(panel).position === "sticky") {
+      panel.scrollTop = next.offsetTop - 72; // scrolling the window too would move the diagram out of view
+    } else {
+      next.scrollIntoView({ block: "start" });
+    }
   }
 }

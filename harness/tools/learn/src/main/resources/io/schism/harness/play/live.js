@@ -69,7 +69,8 @@
   /** Returns the moment to show: a frame, the timeline around it and, for some lessons, the entries of the logs. */
   function moment() {
     if (looking) {
-      return { ...looking.data.lines[looking.line], caption: looking.data.caption, still: true };
+      const line = looking.data.lines[looking.line];
+      return { ...line, caption: looking.source + (line.time === null ? "" : " · " + page.formatTime(line.time)), still: true };
     }
     if (frozen && violation) {
       return { frame: violation.frame, timeline: violation.timeline, caption: t("frozen", page.formatTime(violation.frame.time)), still: true };
@@ -101,7 +102,7 @@
       return;
     }
     const { run, controls } = state, shown = moment(), frame = shown.frame;
-    const offer = online && !looking ? controls?.offer : null;
+    const offer = online && !looking && run?.frame ? controls?.offer : null;
     drawHeader(looking ? null : run, controls);
     drawBanners(run);
     if (state.lessons) {
@@ -123,39 +124,40 @@
     drawTimeline(shown.timeline, shown.time ?? (shown.still && frozen ? frame?.time : null) ?? null);
   }
 
-  /** Shows one line of a lesson's experiment. */
-  async function look(name, line) {
+  /** Shows one line of a lesson's experiment; by default, the last one that has a time. */
+  async function look({ look: name, source }, line) {
     const data = looking?.name === name ? looking.data : await get(name);
-    data.lines.forEach(each => { each.timeline ??= data.timeline && focusOn(data.timeline, each, data.lines); });
-    looking = { name, data, line: line ?? data.lines.length - 1 };
+    data.lines.forEach(each => { each.timeline ??= data.timeline && focusOn(data, each); });
+    const last = data.lines.findLastIndex(each => each.time !== null);
+    looking = { name, source, data, line: line ?? (last < 0 ? data.lines.length - 1 : last) };
     draw();
     if (line !== undefined) {
       ($("map").hidden ? $("cluster") : $("map")).scrollIntoView({ block: "nearest" });
     }
   }
 
-  /** Returns a timeline that shows the calls of a lesson's lines as its evidence, and is zoomed to one line. */
-  function focusOn(data, line, lines) {
-    const spoken = lines.filter(each => each.call), same = (call, other) => [0, 1, 2].every(i => call[i] === other[i]);
-    if (!spoken.length) {
-      return { ...data, view: null };
+  /** Returns a timeline whose evidence is the calls that the lesson speaks of. It zooms in if the line is one of them. */
+  function focusOn({ timeline, calls }, line) {
+    if (!calls.length) {
+      return { ...timeline, view: null };
     }
-    const others = data.calls.filter(call => !spoken.some(each => same(call, each.call))).map(call => call.with(5, 0));
-    const from = d3.min(spoken, each => each.call[1]) * 1e3, to = d3.max(spoken, each => Math.max(each.call[1], each.call[2])) * 1e3;
+    const PART = 5, spoken = call => calls.some(other => [0, 1, 2].every(i => call[i] === other[i]));
+    const others = timeline.calls.filter(call => !spoken(call)).map(call => call.map((value, i) => i === PART ? 0 : value));
+    const from = d3.min(calls, call => call[1]) * 1e3, to = d3.max(calls, call => Math.max(call[1], call[2])) * 1e3;
     const margin = (to - from) * 0.4;
-    return { ...data, calls: others.concat(spoken.map(each => each.call)), view: line.call ? [Math.max(0, from - margin), to + margin] : null };
+    return { ...timeline, calls: others.concat(calls), view: line.call ? [Math.max(0, from - margin), to + margin] : null };
   }
 
   /** Follows the lesson: shows each new result, and gives way to a new run. */
   async function followLesson(next) {
-    const entries = next.lessons.current?.entries || [], latest = entries.findLast(entry => entry.look)?.look;
-    if (!next.lessons.current || (next.run && next.run.number !== state?.run?.number)) {
+    const latest = next.lessons.current?.entries.findLast(entry => entry.look);
+    if (!latest || (next.run && next.run.number !== state?.run?.number)) {
       looking = null;
     }
-    if (latest && latest !== latestLook && !next.run) {
+    if (latest && latest.look !== latestLook && !next.run) {
       await look(latest);
     }
-    latestLook = next.run ? latestLook : latest;
+    latestLook = latest?.look;
   }
 
   async function pollState() {

@@ -51,6 +51,7 @@ const TEXTS = {
   "isolated": ["isolated", "已隔离"],
   "silent": ["no response", "无响应"],
   "skewed": ["clock skewed", "时钟偏移"],
+  "fault": ["fault", "故障"],
   "partition": ["partition", "网络分区"],
   "outcome.ok": ["ok", "成功"],
   "outcome.fail": ["unavailable", "不可用"],

@@ -64,6 +64,9 @@ class PhrasesTest {
                 }
             } else {
                 requiredKeys.add(scene.name() + ".why");
+                ChoiceOrder.of(scene, Phrases.in(language).of(lesson)).keys().stream()
+                        .filter(letter -> letter != scene.correctChoice())
+                        .forEach(letter -> requiredKeys.add(scene.name() + "." + letter + ".why"));
             }
             answers.append(scene.correctChoice());
         }
@@ -84,6 +87,9 @@ class PhrasesTest {
         lesson.scenes().stream()
                 .filter(Prediction.class::isInstance)
                 .forEach(scene -> lessonKeys.removeIf(key -> key.matches(Pattern.quote(scene.name()) + "\\.[a-d]")));
+        if (!lesson.simulated()) {
+            lesson.scenes().forEach(scene -> lessonKeys.remove(scene.name() + ".yourself"));
+        }
         assertThat(lessonKeys).isEqualTo(requiredKeys);
     }
 }

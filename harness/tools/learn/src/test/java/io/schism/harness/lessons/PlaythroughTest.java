@@ -61,6 +61,13 @@ class PlaythroughTest {
     }
 
     @Test
+    void explainsWhyPredictionIsWrong() {
+        play("cb", Outcome.INVALID, Outcome.VALID);
+
+        assertThat(output).anyMatch(text -> text.startsWith("It was b.") && text.contains("cross the partition"));
+    }
+
+    @Test
     void scoreIsNeverNegative() {
         Playthrough.Result result = play("aaab", Outcome.INVALID, Outcome.INVALID, Outcome.INVALID, Outcome.VALID);
 

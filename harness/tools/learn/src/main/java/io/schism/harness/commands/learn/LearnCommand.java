@@ -2,6 +2,7 @@ package io.schism.harness.commands.learn;
 
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
+import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.console.Wrapping;
@@ -11,6 +12,8 @@ import io.schism.harness.lessons.LessonCatalog;
 import io.schism.harness.lessons.Phrases;
 import io.schism.harness.lessons.Playthrough;
 import io.schism.harness.lessons.Scores;
+import io.schism.harness.lessons.WebLessons;
+import io.schism.harness.play.Stage;
 import io.schism.results.report.CommandLine;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -56,6 +59,12 @@ public final class LearnCommand extends Subcommand {
             description = "en or zh (default: the machine's language if supported, otherwise en).")
     private @Nullable String language;
 
+    @Option(names = "--web", description = "Play the lessons in your browser, beside a live view of the cluster.")
+    private boolean web;
+
+    @Option(names = "--port", paramLabel = "N", description = "With --web: port of the page (default: any free port).")
+    private @Nullable Integer port;
+
     @Option(names = "--reset", description = "Reset your score.")
     private boolean reset;
 
@@ -72,6 +81,12 @@ public final class LearnCommand extends Subcommand {
             print(out, phrases.format("forgotten"));
             return ExitCode.VALID.number();
         }
+        if (web) {
+            return serve(phrases, scores, out);
+        }
+        if (port != null) {
+            throw new UsageException("--port has no effect without --web; add --web");
+        }
         if (number == null) {
             out.print(list(phrases, scores));
             out.flush();
@@ -80,13 +95,42 @@ public final class LearnCommand extends Subcommand {
         return play(lesson(number), phrases, scores, out);
     }
 
-    private int play(Lesson lesson, Phrases phrases, Scores scores, PrintWriter out) {
+    private int serve(Phrases phrases, Scores scores, PrintWriter out) {
+        if (yes) {
+            throw new UsageException("--yes has no effect with --web, which always asks; remove one of them");
+        }
+        int chosenPort = port == null ? 0 : port;
+        PlayCommand.checkPort(chosenPort);
+        Optional<Lesson> first = Optional.ofNullable(number).map(LearnCommand::lesson);
+        first.ifPresent(lesson -> requireSystems(lesson, phrases));
+        try (Stage stage = new Stage(Stage.Mode.LEARN, language(), chosenPort)) {
+            WebLessons lessons = new WebLessons(
+                    stage,
+                    phrases,
+                    scores,
+                    this::missingSystem,
+                    (run, attempt) -> LessonRuns.configuration(run, attempt, runs));
+            first.ifPresent(lessons::open);
+            try (Interrupts interrupts = Interrupts.handledBy(lessons::stop)) {
+                out.println(phrases.format("open", stage.address()));
+                out.flush();
+                lessons.run();
+            }
+        }
+        return ExitCode.VALID.number();
+    }
+
+    private void requireSystems(Lesson lesson, Phrases phrases) {
         missingSystem(lesson).ifPresent(system -> {
             throw new EnvironmentException(phrases.format("missing", lesson.number(), system));
         });
+    }
+
+    private int play(Lesson lesson, Phrases phrases, Scores scores, PrintWriter out) {
+        requireSystems(lesson, phrases);
         Phrases lessonPhrases = phrases.of(lesson);
         print(out, lessonPhrases.format("head", lesson.number(), lessonPhrases.format("title")));
-        print(out, lessonPhrases.format(lesson.seconds() == 0 ? "duration.none" : "duration", lesson.seconds()));
+        print(out, lessonPhrases.format(lesson.simulated() ? "duration.none" : "duration", lesson.seconds()));
         try {
             LessonRuns laboratory = new LessonRuns(runs, lessonPhrases, out);
             Random random = new Random();
@@ -159,7 +203,7 @@ public final class LearnCommand extends Subcommand {
                             missing.isPresent()
                                     ? phrases.format("list.missing", missing.get())
                                     : phrases.format(
-                                            lesson.seconds() == 0 ? "list.takes-none" : "list.takes", lesson.seconds()))
+                                            lesson.simulated() ? "list.takes-none" : "list.takes", lesson.seconds()))
                     .append(
                             points.isEmpty()
                                     ? ""

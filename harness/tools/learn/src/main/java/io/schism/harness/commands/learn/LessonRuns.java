@@ -23,9 +23,6 @@ import picocli.CommandLine;
 
 /** Runs the experiments of a lesson and shows their progress. Ctrl-C stops both the run and the lesson. */
 final class LessonRuns implements Playthrough.ExperimentRunner {
-    /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
-    private static final int OVERHEAD_SECONDS = 14;
-
     private final Path runs;
     private final Phrases phrases;
     private final PrintWriter out;
@@ -37,21 +34,24 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
         this.out = out;
     }
 
-    @Override
-    public LessonResult attempt(ClusterRun run, int attempt) {
+    /** Returns the configuration of one attempt at an experiment. */
+    static RunConfiguration configuration(ClusterRun run, int attempt, Path runs) {
         RunOptions options = new RunOptions();
         List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
         Main.withConventions(new CommandLine(options)).parseArgs(arguments.toArray(new String[0]));
         List<String> command = new ArrayList<>(List.of(io.schism.results.report.CommandLine.launcher(), "test"));
         command.addAll(arguments);
-        RunConfiguration configuration = options.commandLine(command).build();
+        return options.commandLine(command).build();
+    }
+
+    @Override
+    public LessonResult attempt(ClusterRun run, int attempt) {
+        RunConfiguration configuration = configuration(run, attempt, runs);
         LearnCommand.print(
                 out,
                 phrases.format(
-                        "running",
-                        configuration.nodes(),
-                        configuration.timeLimit().toSeconds() + OVERHEAD_SECONDS));
+                        "running", configuration.nodes(), ClusterRun.expectedSeconds(configuration.timeLimit())));
         TestRun test = new TestRun(configuration, line -> {});
         try (Interrupts interrupts = Interrupts.handledBy(test::stop);
                 ProgressLine line = new ProgressLine(out, true)) {
