@@ -259,6 +259,20 @@ class CampaignIT {
     }
 
     @Test
+    void takesCanaryFromFirstTarget() throws IOException {
+        Files.writeString(matrix, "targets: [{system: etcd, version: \"3.6\"}, {system: ratis}]\n");
+        BugCatalog catalog = BugCatalog.of(Plugins.installed());
+
+        assertThat(catalog.canary(MatrixFile.read(Plugins.installed(), matrix))
+                        .orElseThrow()
+                        .arguments())
+                .contains("read=serializable")
+                .endsWith("--binary", "3.6");
+        assertThat(catalog.canary(Matrix.all(Plugins.installed())).orElseThrow().arguments())
+                .contains("read=stale");
+    }
+
+    @Test
     void continuesAfterRunWithoutVerdict() throws IOException {
         CampaignReport report = campaign("#!/bin/sh\necho 'schism: disk full' >&2; exit 70\n", 4, 1, 1);
 

@@ -88,8 +88,28 @@ public final class BugCatalog {
                 : named(name).name();
     }
 
-    /** Returns the canary of the first system that has one. */
-    Optional<KnownBugs.Canary> canary() {
-        return systems.stream().flatMap(system -> system.canary().stream()).findFirst();
+    /**
+     * Returns the canary of the first system in the matrix that has one, which also exercises that system's adapter.
+     * Falls back to the first installed system that has one.
+     */
+    Optional<KnownBugs.Canary> canary(Matrix matrix) {
+        Stream<KnownBugs.Canary> ofTargets = matrix.targets().stream()
+                .flatMap(target -> KnownBugs.of(matrix.plugins().system(target.system())).canary().stream()
+                        .map(canary -> target.version()
+                                .map(binary -> withBinary(canary, binary))
+                                .orElse(canary)));
+        return ofTargets
+                .findFirst()
+                .or(() -> systems.stream()
+                        .flatMap(system -> system.canary().stream())
+                        .findFirst());
+    }
+
+    private static KnownBugs.Canary withBinary(KnownBugs.Canary canary, String binary) {
+        return new KnownBugs.Canary(
+                canary.description(),
+                canary.workload(),
+                Stream.concat(canary.arguments().stream(), Stream.of("--binary", binary))
+                        .toList());
     }
 }

@@ -66,7 +66,7 @@ final class RunExecutor {
 
     /** Verifies that the campaign can detect a bug, by retrying the canary until it is invalid. */
     void canary(Gate gate) {
-        Optional<KnownBugs.Canary> canary = BugCatalog.of(matrix.plugins()).canary();
+        Optional<KnownBugs.Canary> canary = BugCatalog.of(matrix.plugins()).canary(matrix);
         if (canary.isEmpty()) {
             progress.accept("no installed system has a canary, so the campaign cannot be valid");
             return;

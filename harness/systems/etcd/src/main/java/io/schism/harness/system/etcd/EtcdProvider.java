@@ -286,6 +286,13 @@ public final class EtcdProvider
     }
 
     @Override
+    public Optional<Canary> canary() {
+        String arguments = "--system etcd --nodes 3 --set read=serializable --workload register"
+                + " --faults partition@one --fault-interval 3s --time-limit 12s";
+        return Optional.of(new Canary("etcd with read=serializable", "register", List.of(arguments.split(" "))));
+    }
+
+    @Override
     public List<Recognizable> recognizableBugs() {
         return Stream.concat(KnownBugs.super.recognizableBugs().stream(), Stream.of(EtcdBugs.MISSING_PREV_KV))
                 .toList();
