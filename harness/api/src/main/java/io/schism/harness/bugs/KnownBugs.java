@@ -38,8 +38,8 @@ public interface KnownBugs {
     record Recognizable(String id, Signature signature, String workaround) {}
 
     /**
-     * A short run that serves stale reads, and so must be invalid. A campaign uses the canary of the first target in its
-     * matrix that has one, with that target's {@code --binary}, and otherwise that of the default system.
+     * A short run that serves stale reads, and so must be invalid. A campaign uses the canary of the first target in
+     * its matrix that has one, with that target's {@code --binary}, and otherwise that of the default system.
      *
      * @param description the system and the setting that causes the stale reads
      * @param workload the workload that the arguments select

@@ -45,12 +45,20 @@ final class PluginClassLoader extends URLClassLoader {
     }
 
     /**
-     * Creates a loader from a class path. Each entry is a jar (with its libraries in a sibling {@code lib} directory),
-     * a directory of classes, or the {@code target} directory of a Maven project.
+     * Creates a loader from a class path; see {@link #resolve}.
      *
      * @throws IllegalArgumentException if an entry does not exist
      */
     static PluginClassLoader of(String paths) {
+        UserPlugins.ClassPath classPath = resolve(paths);
+        return new PluginClassLoader(classPath.code(), classPath.libraries());
+    }
+
+    /**
+     * Resolves a class path. Each entry is a jar (with its libraries in a sibling {@code lib} directory), a directory
+     * of classes, or the {@code target} directory of a Maven project.
+     */
+    static UserPlugins.ClassPath resolve(String paths) {
         Set<Path> pluginEntries = new LinkedHashSet<>();
         Set<Path> libraries = new LinkedHashSet<>();
         for (String entry : paths.split(File.pathSeparator)) {
@@ -73,7 +81,7 @@ final class PluginClassLoader extends URLClassLoader {
             libraries.addAll(jars(path.resolve("lib")));
             libraries.addAll(jars(path.resolve("dependency")));
         }
-        return new PluginClassLoader(List.copyOf(pluginEntries), List.copyOf(libraries));
+        return new UserPlugins.ClassPath(List.copyOf(pluginEntries), List.copyOf(libraries));
     }
 
     private static List<Path> jars(Path directory) {

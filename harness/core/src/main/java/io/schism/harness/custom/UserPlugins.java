@@ -6,11 +6,30 @@ import io.schism.harness.system.DatabaseProvider;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.ServiceConfigurationError;
 
 /** Loads the user's own classes for the {@code --plugin} option. */
 public final class UserPlugins {
     private UserPlugins() {}
+
+    /**
+     * The files of a plug-in, in class path order.
+     *
+     * @param code the jars and class directories that hold the plug-in itself
+     * @param libraries the jars that it depends on
+     */
+    public record ClassPath(List<Path> code, List<Path> libraries) {}
+
+    /**
+     * Returns the files that {@link #load} would use.
+     *
+     * @throws IllegalArgumentException if an entry of the path does not exist
+     */
+    public static ClassPath classPath(String path) {
+        return PluginClassLoader.resolve(path);
+    }
 
     /**
      * Returns the installed plug-ins together with those on the given path. A {@link DatabaseProvider}, a public

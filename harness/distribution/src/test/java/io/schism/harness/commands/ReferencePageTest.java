@@ -73,6 +73,9 @@ class ReferencePageTest {
                         .replace(System.lineSeparator(), "\n")
                         .stripTrailing())
                 .append("\n```\n");
-        command.getSubcommands().values().forEach(subcommand -> describe(subcommand, page));
+        command.getSubcommands().values().stream()
+                .filter(subcommand ->
+                        !subcommand.getCommandSpec().usageMessage().hidden())
+                .forEach(subcommand -> describe(subcommand, page));
     }
 }

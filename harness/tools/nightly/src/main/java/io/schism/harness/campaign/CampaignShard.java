@@ -27,6 +27,11 @@ record CampaignShard(int part, int parts, long spentMs, String missing, boolean 
         return Duration.ofMillis(spentMs);
     }
 
+    /** Returns a copy that gives the reason why the shard did not reach its end. */
+    CampaignShard interrupted(String reason) {
+        return new CampaignShard(part, parts, spentMs, reason, true, plan);
+    }
+
     void write(CampaignDirectory campaign) {
         campaign.write(FILE, Json.line(this) + "\n");
     }

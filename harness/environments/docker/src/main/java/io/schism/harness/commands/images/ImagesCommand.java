@@ -33,7 +33,7 @@ public final class ImagesCommand extends Subcommand {
     @Option(
             names = "--harness",
             description =
-                    "Build an image of Schism itself, for nightly runs in Kubernetes; see docs/how-to/run-nightly-campaigns.md.")
+                    "Build an image of Schism itself, for nightly --on kubernetes; see docs/how-to/run-campaigns-on-kubernetes.md.")
     private boolean harness;
 
     @Option(names = "--list", description = "Only list the existing images.")

@@ -41,7 +41,8 @@ public final class ImageSpec {
     public static final String RUNTIME = "/opt/runtime";
 
     private static final String JARS = "/opt/schism";
-    private static final String MODULES = "java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.net";
+    private static final String MODULES =
+            "java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.net,jdk.zipfs";
 
     /**
      * The libraries that glibc 2.34 merged into libc. The JVM no longer links to them, but the native code that jars

@@ -179,7 +179,7 @@ public final class RootFilesystem {
     }
 
     /** Adds those of the named libraries that are in the directory of the C library, which must already be added. */
-    RootFilesystem besideLibc(List<String> names) {
+    public RootFilesystem besideLibc(List<String> names) {
         for (String imagePath : List.copyOf(entries.keySet())) {
             if (imagePath.endsWith("/libc.so.6")) {
                 names.stream()

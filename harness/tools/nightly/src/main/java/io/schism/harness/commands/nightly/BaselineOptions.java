@@ -23,13 +23,19 @@ final class BaselineOptions {
                     + " is used if it exists.")
     private List<String> sources = List.of();
 
-    /** Reads the baselines and prints their names; empty if there are none. */
-    Optional<Baseline> load(Plugins plugins, Consumer<String> progress) {
+    /** Returns the baselines to read, including the default file if it applies. */
+    List<String> sources() {
         List<String> all = new ArrayList<>(sources);
         if (all.stream().allMatch(BaselineFile.KNOWN_BUGS::equals)
                 && Files.exists(Path.of(BaselineFile.DEFAULT_NAME))) {
             all.add(0, BaselineFile.DEFAULT_NAME);
         }
+        return all;
+    }
+
+    /** Reads the baselines and prints their names; empty if there are none. */
+    Optional<Baseline> load(Plugins plugins, Consumer<String> progress) {
+        List<String> all = sources();
         if (all.isEmpty()) {
             return Optional.empty();
         }

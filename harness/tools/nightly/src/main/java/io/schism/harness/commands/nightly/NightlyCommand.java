@@ -2,6 +2,10 @@ package io.schism.harness.commands.nightly;
 
 import io.schism.harness.campaign.Campaign;
 import io.schism.harness.campaign.PlanOptions;
+import io.schism.harness.campaign.RemoteShards;
+import io.schism.harness.campaign.kubernetes.KubernetesCampaign;
+import io.schism.harness.campaign.kubernetes.Manifests;
+import io.schism.harness.campaign.kubernetes.PortableCommand;
 import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
@@ -31,7 +35,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code schism nightly}: runs a campaign of many tests and reports one overall verdict. */
 @Command(
         name = "nightly",
-        subcommands = {NightlyAcceptCommand.class, NightlyMergeCommand.class},
+        subcommands = {NightlyAcceptCommand.class, NightlyMergeCommand.class, NightlyPodCommand.class},
         description = {
             "Run a test campaign over all available workloads, systems, versions, environments and " + "faults.",
             "The report lists failures, commands to reproduce them, and coverage. Run the same command "
@@ -112,6 +116,13 @@ public final class NightlyCommand extends Subcommand {
     @Mixin
     private BaselineOptions baseline = new BaselineOptions();
 
+    /** Set for the shards of {@code --on kubernetes}, whose own verdicts and reports do not concern the user. */
+    @Option(names = "--no-summary", hidden = true)
+    private boolean noSummary;
+
+    @Mixin
+    private KubernetesOptions kubernetes = new KubernetesOptions();
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
@@ -119,13 +130,18 @@ public final class NightlyCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        PlanOptions planOptions = planOptions();
+        boolean onKubernetes = kubernetes.selected();
+        PlanOptions planOptions = planOptions(onKubernetes ? "1/" + kubernetes.shards() : shard);
         CampaignDirectory directory = usage(() -> CampaignDirectory.named(
                 runs,
                 name.or(planOptions::campaignName)
                         .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString())));
         long limit = bytes(keep);
-        Baseline accepted = baseline.load(plugins(), out::println).orElse(Baseline.EMPTY);
+        Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
+                .orElse(Baseline.EMPTY);
+        if (onKubernetes) {
+            return usage(() -> runOnKubernetes(directory, planOptions, accepted, limit));
+        }
         if (list) {
             usage(() -> Campaign.preview(plugins(), directory, budget, matrix, planOptions, out::println))
                     .forEach(out::println);
@@ -135,13 +151,43 @@ public final class NightlyCommand extends Subcommand {
         Campaign campaign = usage(() -> new Campaign(
                 plugins(), main.relaunchCommand(), directory, budget, matrix, planOptions, limit, out::println));
         if (writePlan.isPresent()) {
-            out.println(campaign.writePlan(writePlan.get()));
+            String description = campaign.writePlan(writePlan.get());
+            if (!noSummary) {
+                out.println(description);
+            }
             return ExitCode.VALID.number();
         }
         campaign.failFast(!noFailFast);
         campaign.baseline(accepted);
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
-            return printResult(campaign.campaignDirectory(), campaign.run(), out);
+            CampaignReport report = campaign.run();
+            return noSummary
+                    ? ExitCode.of(report.verdict()).number()
+                    : printResult(campaign.campaignDirectory(), report, out);
+        }
+    }
+
+    private int runOnKubernetes(CampaignDirectory directory, PlanOptions planOptions, Baseline accepted, long limit) {
+        PrintWriter out = out();
+        Manifests manifests = new Manifests(kubernetes.job(budget));
+        if (kubernetes.dryRun()) {
+            RemoteShards.validate(plugins(), matrix);
+            out.print(manifests.dryRun(kubernetes.scheduledCommand(baseline.sources()), kubernetes.schedule()));
+            out.flush();
+            return ExitCode.VALID.number();
+        }
+        PortableCommand command = kubernetes.shardCommand(baseline.sources());
+        try (RemoteShards shards =
+                RemoteShards.open(plugins(), directory, matrix, planOptions, accepted, kubernetes.settings())) {
+            KubernetesCampaign campaign = new KubernetesCampaign(manifests, shards, command, limit, out::println);
+            try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
+                Optional<CampaignReport> report = campaign.run();
+                if (report.isEmpty()) {
+                    out.println("UNKNOWN  the campaign was stopped before its first run ended");
+                    return ExitCode.UNKNOWN.number();
+                }
+                return printResult(shards.campaign(), report.get(), out);
+            }
         }
     }
 
@@ -177,8 +223,8 @@ public final class NightlyCommand extends Subcommand {
         }
     }
 
-    private PlanOptions planOptions() {
-        Matcher matcher = SHARD.matcher(shard);
+    private PlanOptions planOptions(String shardOfAll) {
+        Matcher matcher = SHARD.matcher(shardOfAll);
         if (!matcher.matches() || Integer.parseInt(matcher.group(1)) > Integer.parseInt(matcher.group(2))) {
             throw new UsageException("--shard (" + shard + ") must be I/N with I from 1 to N; write it as 1/4");
         }

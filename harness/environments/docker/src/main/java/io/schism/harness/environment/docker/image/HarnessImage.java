@@ -4,6 +4,8 @@ import io.schism.harness.environment.image.ImageSpec;
 import io.schism.harness.environment.image.RootFilesystem;
 import io.schism.harness.environment.process.JvmOptions;
 import io.schism.harness.environment.process.Programs;
+import io.schism.harness.environment.process.SearchPath;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,29 +17,44 @@ import java.util.stream.Collectors;
  * Defines the image of Schism itself. It runs nodes as processes inside its own container, which needs no privileges.
  */
 final class HarnessImage {
-    /**
-     * The command-line tools to include in the image. The reaper, the launcher script, the FUSE disks and
-     * {@code docs/nightly/kubernetes.yaml} need them.
-     */
+    /** The command-line tools that the reaper and the FUSE disks need. */
     private static final List<String> TOOLS =
             List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps");
 
+    /** The tools that are included if this machine has them: for the CronJob of campaigns, and for disk faults. */
+    private static final List<String> OPTIONAL_TOOLS = List.of("kubectl", "umount");
+
+    /** The library of the FUSE disks, which a privileged container can mount. */
+    private static final List<String> OPTIONAL_LIBRARIES = List.of("libfuse.so.2");
+
+    /** The users. Pods run as 10001, as does the image of the {@code Dockerfile}. */
+    private static final String USERS = """
+            root:x:0:0:root:/:/bin/sh
+            schism:x:10001:10001:schism:/tmp:/bin/sh
+            nobody:x:65534:65534:nobody:/:/bin/false
+            """;
+
+    /** Has the JVM options that {@code ./schism} uses for runs. */
     private static final String LAUNCHER = """
             #!/bin/sh
             export LANG=C.UTF-8%s
-            exec %s/bin/java %s %s -Djdk.console=java.base -cp '%s' %s "$@"
+            exec %s/bin/java %s %s -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.console=java.base -cp '%s' %s "$@"
             """;
 
     private HarnessImage() {}
 
     /**
      * Returns an image that runs the given main class. {@code systems} maps paths in the image to local binaries of the
-     * systems under test, and {@code variables} are exported for Schism. */
+     * systems under test, and {@code variables} are exported for Schism.
+     */
     static ImageSpec spec(Class<?> main, Map<String, Path> systems, Map<String, String> variables) {
         Map<String, Path> programs = new TreeMap<>(systems);
         programs.put("/bin/sh", Programs.require("bash", "bash"));
         for (String tool : TOOLS) {
             programs.put("/usr/bin/" + tool, Programs.require(tool, "coreutils util-linux procps"));
+        }
+        for (String tool : OPTIONAL_TOOLS) {
+            SearchPath.find(tool).ifPresent(program -> programs.put("/usr/bin/" + tool, program));
         }
         String classPath = System.getProperty("java.class.path");
         String launcher = LAUNCHER.formatted(
@@ -57,7 +74,9 @@ final class HarnessImage {
                 LocalImages.REPOSITORY_PREFIX + "harness:" + ImageSpec.digest(digestInputs, Map.of()),
                 "Schism with " + (systems.isEmpty() ? "no further binaries" : String.join(", ", systems.keySet())),
                 () -> {
-                    RootFilesystem files = ImageSpec.withClassPath(classPath);
+                    RootFilesystem files = ImageSpec.withClassPath(classPath)
+                            .besideLibc(OPTIONAL_LIBRARIES)
+                            .content("/etc/passwd", USERS.getBytes(StandardCharsets.UTF_8));
                     programs.forEach((imagePath, program) -> files.programAt(program, imagePath));
                     return files.script("/usr/bin/schism", launcher);
                 });
