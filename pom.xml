@@ -151,6 +151,11 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
+        <artifactId>schism-external</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
         <artifactId>schism-grpc</artifactId>
         <version>${project.version}</version>
       </dependency>

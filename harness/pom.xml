@@ -19,6 +19,7 @@
     <module>environments/local</module>
     <module>environments/docker</module>
     <module>environments/ssh</module>
+    <module>environments/external</module>
     <module>systems/grpc</module>
     <module>systems/ratis</module>
     <module>systems/jetcd</module>

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-external</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-ratis</artifactId>
     </dependency>
     <dependency>

@@ -39,7 +39,7 @@ class ModuleBoundariesTest {
         assertThat(dependencies(HARNESS.resolve(module).resolve("pom.xml")))
                 .isNotEmpty()
                 .filteredOn(dependency -> !dependency.contains("<scope>test"))
-                .noneMatch(Pattern.compile("schism-(linux|local|docker|ssh|ratis|etcd|maelstrom)")
+                .noneMatch(Pattern.compile("schism-(linux|local|docker|ssh|external|ratis|etcd|maelstrom)")
                         .asPredicate());
     }
 

@@ -38,8 +38,8 @@ public final class RoleLog implements AutoCloseable {
         return new RoleLog(new JsonLines(file));
     }
 
-    /** Appends a role change whose exact time is known. */
-    public void append(String node, long time, Role role, long term) {
+    /** Appends a role change whose exact time is known. The role is null if the node stopped reporting one. */
+    public void append(String node, long time, @Nullable Role role, long term) {
         lines.append(new Line(time, node, role, term, null));
     }
 

@@ -45,6 +45,7 @@ import java.util.Set;
  * <tr><td>{@link Leadership}</td><td>faults that target the leader</td></tr>
  * <tr><td>{@link ElectionTimeout}</td><td>faults that last long enough to cause an election</td></tr>
  * <tr><td>{@link LogPatterns}</td><td>roles and terms in reports and coverage</td></tr>
+ * <tr><td>{@link RoleQuery}</td><td>the same without node logs</td></tr>
  * <tr><td>{@link Packaged}</td><td>{@code --env docker} and {@code --env ssh}</td></tr>
  * <tr><td>{@link DataLayout}</td><td>faults that corrupt log and snapshot files</td></tr>
  * <tr><td>{@link Membership}</td><td>faults that add, remove, replace and wipe members</td></tr>

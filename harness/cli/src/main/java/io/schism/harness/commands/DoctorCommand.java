@@ -7,7 +7,6 @@ import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.provider.EnvironmentProvider;
-import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -103,7 +102,7 @@ final class DoctorCommand extends Subcommand {
                 }
             }
             return plugins().environments().stream()
-                    .filter(provider -> provider.placement() != Placement.HOSTS)
+                    .filter(provider -> provider.placement().onThisMachine())
                     .toList();
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));

@@ -21,7 +21,7 @@ final class TestHelp {
             new Section(
                     "Cluster",
                     List.of("--system", "--nodes", "--env", "--binary", "--set"),
-                    List.of("--hosts", "--image", "--arg", "--ready-timeout")),
+                    List.of("--endpoints", "--hosts", "--image", "--arg", "--ready-timeout")),
             new Section(
                     "Workload",
                     List.of("--workload", "--time-limit", "--rate", "--concurrency", "--seed", "--repeat"),

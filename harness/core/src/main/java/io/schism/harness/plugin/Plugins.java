@@ -105,11 +105,23 @@ public final class Plugins {
      * @throws IllegalArgumentException if no installed environment runs nodes on hosts
      */
     public EnvironmentProvider environmentForHosts() {
+        return environmentFor(Placement.HOSTS, "runs nodes on other hosts; omit --hosts");
+    }
+
+    /**
+     * Returns the environment that {@code --endpoints} implies.
+     *
+     * @throws IllegalArgumentException if no installed environment tests a running cluster
+     */
+    public EnvironmentProvider environmentForEndpoints() {
+        return environmentFor(Placement.ENDPOINTS, "tests a running cluster; omit --endpoints");
+    }
+
+    private EnvironmentProvider environmentFor(Placement placement, String purpose) {
         return environments().stream()
-                .filter(provider -> provider.placement() == Placement.HOSTS)
+                .filter(provider -> provider.placement() == placement)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "no installed environment runs nodes on other hosts; omit --hosts"));
+                .orElseThrow(() -> new IllegalArgumentException("no installed environment " + purpose));
     }
 
     /**
@@ -118,7 +130,10 @@ public final class Plugins {
      * @throws IllegalArgumentException if there is no environment
      */
     public EnvironmentProvider defaultEnvironment() {
-        return environments().stream().findFirst().orElseThrow(Plugins::noEnvironment);
+        return environments().stream()
+                .filter(provider -> provider.placement() != Placement.ENDPOINTS)
+                .findFirst()
+                .orElseThrow(Plugins::noEnvironment);
     }
 
     /**

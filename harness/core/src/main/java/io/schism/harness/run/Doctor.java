@@ -4,7 +4,6 @@ import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
-import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
@@ -57,7 +56,7 @@ public final class Doctor {
         checks.add(() -> List.of(new DoctorCheck("machine", true, Version.ofMachine())));
         plugins.systems().forEach(type -> checks.add(() -> system(type)));
         plugins.environments().stream()
-                .filter(provider -> provider.placement() != Placement.HOSTS)
+                .filter(provider -> provider.placement().onThisMachine())
                 .forEach(provider -> checks.add(() -> provider.check(List.of())));
         // The checks wait for processes or for a container engine, so they run in parallel.
         ExecutorService executor = Executors.newFixedThreadPool(checks.size());

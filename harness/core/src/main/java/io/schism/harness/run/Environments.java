@@ -37,6 +37,7 @@ final class Environments {
                         configuration.members(),
                         directory,
                         configuration.hosts(),
+                        configuration.endpoints(),
                         configuration.image(),
                         disks,
                         configuration.keepData(),

@@ -1,6 +1,7 @@
 package io.schism.harness.run;
 
 import io.schism.harness.environment.ContainerImages;
+import io.schism.harness.environment.Endpoint;
 import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param plugins the registry that provides the faults
  * @param environmentProvider the environment that runs the nodes
  * @param hosts the machines of an environment that runs nodes on hosts
+ * @param endpoints the members of a cluster that is already running
  * @param faults the faults, in the syntax of {@code --faults}
  * @param optionalFaults whether the run can be valid although a listed fault was never injected
  * @param targets the allowed fault targets; empty uses the default of {@code --intensity}
@@ -52,6 +54,7 @@ public record RunConfiguration(
         DatabaseProvider system,
         EnvironmentProvider environmentProvider,
         List<String> hosts,
+        List<Endpoint> endpoints,
         int nodes,
         SessionWorkload selectedWorkload,
         String faults,
@@ -92,6 +95,8 @@ public record RunConfiguration(
 
         hosts = List.copyOf(hosts);
         checkHosts(plugins, environmentProvider, hosts, nodes);
+        endpoints = List.copyOf(endpoints);
+        checkEndpoints(environmentProvider, endpoints);
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException(
                     "--nodes (" + nodes + ") must be between 1 and " + MAX_NODES + "; typical clusters have 3 or 5");
@@ -145,6 +150,18 @@ public record RunConfiguration(
         }
     }
 
+    private static void checkEndpoints(EnvironmentProvider environment, List<Endpoint> endpoints) {
+        if (endpoints.isEmpty() == (environment.placement() == Placement.ENDPOINTS)) {
+            throw new IllegalArgumentException("--env " + environment.name()
+                    + (endpoints.isEmpty()
+                            ? " requires --endpoints, such as --endpoints a:2379,b:2379"
+                            : " starts its own cluster; omit --env or --endpoints"));
+        }
+        if (endpoints.stream().map(Endpoint::address).distinct().count() < endpoints.size()) {
+            throw new IllegalArgumentException("--endpoints contains a duplicate; list each member once");
+        }
+    }
+
     /** Returns a builder with the default options. */
     public static RunOptions builder() {
         return new RunOptions();
@@ -194,6 +211,9 @@ public record RunConfiguration(
         map.put("system", system.name());
         map.put("env", environment());
         map.put("hosts", hosts);
+        if (!endpoints.isEmpty()) {
+            map.put("endpoints", endpoints.stream().map(Endpoint::toString).toList());
+        }
         map.put("nodes", nodes);
         map.put("workload", workload());
         boolean generated = plan.isEmpty();

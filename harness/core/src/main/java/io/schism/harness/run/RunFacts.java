@@ -8,6 +8,7 @@ import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.OwnEnvironment;
 import io.schism.harness.system.Packaged;
 import io.schism.harness.system.StoreFeatures;
+import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemWorkloads;
 import io.schism.harness.system.TestDefaults;
 import io.schism.nemesis.target.Node;
@@ -67,7 +68,10 @@ final class RunFacts {
                 .ifPresent(reason -> {
                     throw new IllegalArgumentException("--binary: " + reason);
                 });
-        Database system = configuration.system().create(configuration.systemOptions(versionsChange, progress));
+        SystemOptions options = configuration.systemOptions(versionsChange, progress);
+        Database system = configuration.placement() == Placement.ENDPOINTS
+                ? ExternalCluster.attach(configuration, options)
+                : configuration.system().create(options);
         String missingCapabilities = workload.requiredCapabilities().stream()
                 .filter(capability -> !system.capabilities().contains(capability))
                 .map(Class::getSimpleName)

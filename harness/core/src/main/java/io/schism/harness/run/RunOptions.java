@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.harness.environment.Endpoint;
 import io.schism.harness.environment.provider.EnvironmentProvider;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.DatabaseProvider;
@@ -54,6 +55,14 @@ public final class RunOptions {
             paramLabel = "LIST",
             description = "SSH hosts for --env ssh. See docs/how-to/use-containers-and-ssh.md.")
     private List<String> hosts = List.of();
+
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            paramLabel = "LIST",
+            description = "Test a running cluster at these client addresses, without faults and by default at "
+                    + "--rate 100. See docs/how-to/test-a-running-cluster.md.")
+    private List<String> endpoints = List.of();
 
     @Option(
             names = "--nodes",
@@ -237,17 +246,25 @@ public final class RunOptions {
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         DatabaseProvider type = selectedSystem(registry);
         TestDefaults defaults = TestDefaults.of(type);
-        int count = nodes != null ? nodes : hosts.isEmpty() ? defaults.defaultNodeCount() : hosts.size();
+        boolean external = !endpoints.isEmpty();
+        List<String> members = external ? endpoints : hosts;
+        int count = nodes != null ? nodes : members.isEmpty() ? defaults.defaultNodeCount() : members.size();
         SessionWorkload selectedWorkload = selectedWorkload(type);
-        boolean targeted = targeted(selectedWorkload);
+        boolean targeted = !external && targeted(selectedWorkload);
+        String defaultFaults = external ? ExternalCluster.FAULTS : defaults.defaultFaults();
+        double defaultRate = external ? ExternalCluster.RATE : selectedWorkload.defaultRate();
+        int processesPerNode = external
+                ? selectedWorkload.defaultProcessesPerNode()
+                : defaults.defaultProcessesPerNode(selectedWorkload);
         return new RunConfiguration(
                 registry,
                 type,
-                environment == null ? registry.defaultEnvironment() : registry.environment(environment),
+                selectedEnvironment(registry),
                 hosts,
+                endpoints.stream().map(Endpoint::parse).toList(),
                 count,
                 selectedWorkload,
-                targeted ? ScenarioScheduler.ID : Objects.requireNonNullElseGet(faults, defaults::defaultFaults),
+                targeted ? ScenarioScheduler.ID : Objects.requireNonNullElse(faults, defaultFaults),
                 optionalFaults || faults == null,
                 Intensity.parse(profile),
                 targets.stream().map(Target::parse).collect(Collectors.toSet()),
@@ -255,10 +272,8 @@ public final class RunOptions {
                 keepQuorum,
                 Optional.ofNullable(plan),
                 timeLimit,
-                rate == null ? selectedWorkload.defaultRate() : rate,
-                concurrency == null
-                        ? defaults.defaultProcessesPerNode(selectedWorkload) * count
-                        : processes(concurrency, count),
+                rate == null ? defaultRate : rate,
+                concurrency == null ? processesPerNode * count : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
                 allSettings(targeted ? defaults.frequentSnapshotSettings() : Map.of()),
@@ -272,6 +287,13 @@ public final class RunOptions {
                 soak.build(!Boolean.FALSE.equals(keepData)),
                 limits.build(),
                 commandLine);
+    }
+
+    private EnvironmentProvider selectedEnvironment(Plugins registry) {
+        if (environment != null) {
+            return registry.environment(environment);
+        }
+        return endpoints.isEmpty() ? registry.defaultEnvironment() : registry.environmentForEndpoints();
     }
 
     private DatabaseProvider selectedSystem(Plugins registry) {
@@ -365,6 +387,12 @@ public final class RunOptions {
 
     public RunOptions hosts(List<String> names) {
         this.hosts = names;
+        return this;
+    }
+
+    /** Selects a running cluster by the client addresses of its members, as {@link Endpoint#parse} accepts them. */
+    public RunOptions endpoints(List<String> addresses) {
+        this.endpoints = addresses;
         return this;
     }
 

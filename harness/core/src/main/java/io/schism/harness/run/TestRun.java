@@ -244,7 +244,8 @@ public final class TestRun {
     }
 
     private void startCluster(Environment environment, RunDirectory directory) {
-        progressLog.accept("starting " + system.name() + " on " + Formats.count(configuration.nodes(), "node") + " ("
+        String verb = configuration.endpoints().isEmpty() ? "starting " : "connecting to ";
+        progressLog.accept(verb + system.name() + " on " + Formats.count(configuration.nodes(), "node") + " ("
                 + environment.name() + ")");
         Lifecycle.of(system).prepare(environment, directory.path());
         environment.start(system);
@@ -346,7 +347,7 @@ public final class TestRun {
                     : RecoveryFailure.diagnose(environment, system, FaultPeriod.in(log.nemesisHistory()));
             String reason = "the cluster did not recover: "
                     + message.lines().findFirst().orElse(message);
-            log.note(reason + "; see the logs under nodes/");
+            log.note(configuration.endpoints().isEmpty() ? reason + "; see the logs under nodes/" : reason);
             verdict.notRecovered(diagnosis.orElse(reason));
             log.unsavedWrites(environment.nodes()).ifPresent(verdict::addViolation);
         }

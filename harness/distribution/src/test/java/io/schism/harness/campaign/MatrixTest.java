@@ -52,7 +52,7 @@ class MatrixTest {
             targets:\\n  - version: 3                   | 2: a target has no system
             targets:\\n  - system: ectd\\nfaults: [kill] | 2: system (ectd) is unknown; did you mean etcd?
             workloads:\\n  - storr\\nfaults: [kill]    | 2: workload (storr) is not known
-            targets: [{system: ratis, environment: x}]   | 1: environment (x) is unknown or not installed; use local, docker or ssh
+            targets: [{system: ratis, environment: x}]   | 1: environment (x) is unknown or not installed; use local, docker, ssh or external
             targets: [{system: ratis, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] must be set together
             targets:\\n  - system: ratis\\n    weight: 0  | 3: weight (0) must be at least 1
             targets:\\n  - system: ratis\\n    weight: two | 3: weight must be a whole number

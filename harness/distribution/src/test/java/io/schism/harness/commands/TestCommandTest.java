@@ -28,7 +28,7 @@ class TestCommandTest {
                 "--workload regster | register",
                 "--system etdc | did you mean etcd?",
                 "--system zookeeper | ratis, etcd",
-                "--env cloud | local, docker or ssh",
+                "--env cloud | local, docker, ssh or external",
                 "--env ssh | --env ssh requires --hosts, such as --hosts a,b,c",
                 "--hosts a,b | --hosts requires --env ssh",
                 "--env ssh --hosts a,b,a | --hosts contains a duplicate",

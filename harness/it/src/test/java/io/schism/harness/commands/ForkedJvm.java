@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs Schism in a separate JVM, so that a test can stop and kill it. */
-final class ForkedJvm {
+public final class ForkedJvm {
     private ForkedJvm() {}
 
     /**
@@ -22,7 +22,8 @@ final class ForkedJvm {
     }
 
     /** Starts Schism with additional environment variables. */
-    static Process start(Path outputFile, Map<String, String> environment, String... arguments) throws IOException {
+    public static Process start(Path outputFile, Map<String, String> environment, String... arguments)
+            throws IOException {
         return processBuilder(environment, arguments)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(outputFile.toFile())

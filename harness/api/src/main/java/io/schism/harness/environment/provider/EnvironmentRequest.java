@@ -1,5 +1,6 @@
 package io.schism.harness.environment.provider;
 
+import io.schism.harness.environment.Endpoint;
 import io.schism.harness.system.Database;
 import io.schism.nemesis.target.Node;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
  * @param nodes the initial members
  * @param directory the run directory. Its name identifies the run, and node logs belong in {@code nodes/NAME} below it.
  * @param hosts the value of {@code --hosts}; those beyond the initial members are spares
+ * @param endpoints the value of {@code --endpoints}; one for each node, or none
  * @param image the value of {@code --image}
  * @param disks whether the faults need a fault-injecting disk for each node
  * @param keepData whether to keep the nodes' data after the run
@@ -24,6 +26,7 @@ public record EnvironmentRequest(
         List<Node> nodes,
         Path directory,
         List<String> hosts,
+        List<Endpoint> endpoints,
         Optional<String> image,
         boolean disks,
         boolean keepData,
@@ -31,5 +34,6 @@ public record EnvironmentRequest(
     public EnvironmentRequest {
         nodes = List.copyOf(nodes);
         hosts = List.copyOf(hosts);
+        endpoints = List.copyOf(endpoints);
     }
 }

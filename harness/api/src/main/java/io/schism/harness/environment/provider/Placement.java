@@ -7,5 +7,12 @@ public enum Placement {
     /** In containers on this machine. Supports {@code --image}. */
     CONTAINERS,
     /** On other machines, one node on each. Requires {@code --hosts}. */
-    HOSTS
+    HOSTS,
+    /** Nowhere: the cluster is already running. Requires {@code --endpoints}, and allows no faults. */
+    ENDPOINTS;
+
+    /** Returns whether the nodes run on this machine, so that no option has to locate them. */
+    public boolean onThisMachine() {
+        return this == PROCESSES || this == CONTAINERS;
+    }
 }

@@ -1,9 +1,11 @@
 package io.schism.harness.run.replica;
 
 import io.schism.harness.environment.Environment;
+import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.LogPatterns;
 import io.schism.harness.system.LogPatterns.RoleChange;
+import io.schism.harness.system.RoleQuery;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.target.Node;
 import io.schism.results.logs.LogLine;
@@ -13,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +33,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tails the node logs for role and term changes and for snapshot installations, which puts no load on the nodes. A
  * change gets the timestamp of its log line, clamped to the interval between the two polls in which the line appeared,
- * because the node's clock may be skewed. {@link LogGrowth} lets reports do the same for every line.
+ * because the node's clock may be skewed. {@link LogGrowth} lets reports do the same for every line. The nodes of a
+ * {@link RoleQuery} are polled instead.
  */
 public final class RoleWatch implements AutoCloseable {
     private static final long POLL_INTERVAL_MS = 25;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
     private static final long MAX_READ_BYTES = 1 << 20;
+
+    private static final Duration QUERY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
     private final LongSupplier nanos;
     private final RoleLog roles;
@@ -84,7 +91,38 @@ public final class RoleWatch implements AutoCloseable {
     public static RoleWatch start(Database system, Environment environment, LongSupplier nanos, Path file) {
         RoleWatch watch = new RoleWatch(system, environment, nanos, RoleLog.create(file));
         watch.reader.start();
+        if (system instanceof RoleQuery query) {
+            for (Node node : environment.nodes()) {
+                ClientContext context = ClientContext.of(environment, node, QUERY_TIMEOUT);
+                DaemonThread.start("schism-role-" + node, () -> watch.query(query, context));
+            }
+        }
         return watch;
+    }
+
+    /** Polls one node until this watch is closed. A node that does not respond has no role. */
+    private void query(RoleQuery query, ClientContext context) {
+        Optional<RoleChange> last = Optional.empty();
+        long term = 0;
+        try {
+            do {
+                Optional<RoleChange> now = query.role(context);
+                term = now.map(RoleChange::term).orElse(term);
+                synchronized (this) {
+                    if (!now.equals(last) && stopSignal.getCount() > 0) {
+                        highestTerm.accumulateAndGet(term, Math::max);
+                        roles.append(
+                                context.node().name(),
+                                nanos.getAsLong(),
+                                now.map(RoleChange::role).orElse(null),
+                                term);
+                    }
+                }
+                last = now;
+            } while (!stopSignal.await(QUERY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void read() {

@@ -4,7 +4,6 @@ import io.schism.harness.campaign.Matrix.Entry;
 import io.schism.harness.environment.DoctorCheck;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.provider.EnvironmentProvider;
-import io.schism.harness.environment.provider.Placement;
 import io.schism.harness.plugin.Plugins;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.system.Binaries;
@@ -209,7 +208,7 @@ record CampaignTarget(
     private static List<CampaignTarget> discover(Matrix matrix, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
         for (EnvironmentProvider environment : matrix.plugins().environments()) {
-            if (environment.placement() != Placement.HOSTS) {
+            if (environment.placement().onThisMachine()) {
                 DoctorCheck usable = environment.check(List.of()).get(0);
                 if (usable.passed()) {
                     targets.addAll(in(environment.name(), matrix, progress));

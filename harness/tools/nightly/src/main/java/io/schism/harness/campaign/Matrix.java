@@ -155,6 +155,10 @@ record Matrix(
                 Plugins plugins, @Nullable String name, boolean hasHosts) {
             try {
                 EnvironmentProvider provider = name == null ? plugins.defaultEnvironment() : plugins.environment(name);
+                if (provider.placement() == Placement.ENDPOINTS) {
+                    throw new IllegalArgumentException(
+                            "a campaign starts its own clusters; test a running one with schism test --endpoints");
+                }
                 if (hasHosts != (provider.placement() == Placement.HOSTS)) {
                     throw new IllegalArgumentException("environment: "
                             + plugins.environmentForHosts().name() + " and hosts: [a, b, c] must be set together");

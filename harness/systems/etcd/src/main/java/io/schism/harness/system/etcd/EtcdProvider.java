@@ -3,9 +3,11 @@ package io.schism.harness.system.etcd;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.environment.DoctorCheck;
+import io.schism.harness.environment.Endpoint;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.Programs;
 import io.schism.harness.environment.process.SearchPath;
+import io.schism.harness.system.Attachable;
 import io.schism.harness.system.Binaries;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.DatabaseProvider;
@@ -34,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Provides {@code --system etcd}. Supports etcd 3.4 and later, as a local binary or a container image. */
 public final class EtcdProvider
-        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat {
+        implements DatabaseProvider, Attachable, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat {
     private static final String API_SERVER = "kube-apiserver";
     /**
      * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
@@ -143,11 +145,20 @@ public final class EtcdProvider
     @Override
     public Database create(SystemOptions options) {
         var settings = EtcdSettings.of(options.settings());
+        if (options.settings().containsKey(EtcdSettings.PREFIX.name())) {
+            throw new IllegalArgumentException(
+                    "--set prefix applies only to a running cluster; add --endpoints or omit it");
+        }
         EtcdRelease release = EtcdRelease.of(options);
         if (!settings.get(EtcdSettings.API_SERVER).isEmpty()) {
             checkForApiServers(options.workload(), release.version());
         }
         return new EtcdSystem(release, settings, options.versionsChange());
+    }
+
+    @Override
+    public Database attach(SystemOptions options, List<Endpoint> endpoints, double rate) {
+        return ExternalEtcd.attach(options, endpoints, rate, System.getenv());
     }
 
     private static void checkForApiServers(String workload, EtcdVersion version) {

@@ -81,6 +81,10 @@ final class EtcdSettings {
             "api-server",
             "",
             "Path of a `kube-apiserver` binary for the `kubernetes` workload. One API server runs in front of each member, and clients connect to the API servers.");
+    static final Parameter<String> PREFIX = Parameter.text(
+            "prefix",
+            "/schism/",
+            "With `--endpoints`: the key prefix under which each run creates a random prefix of its own.");
 
     static final List<Parameter<?>> ALL = List.of(
             READ,
@@ -97,7 +101,8 @@ final class EtcdSettings {
             FEATURE_GATES,
             VERIFY,
             FLAG,
-            API_SERVER);
+            API_SERVER,
+            PREFIX);
 
     private EtcdSettings() {}
 

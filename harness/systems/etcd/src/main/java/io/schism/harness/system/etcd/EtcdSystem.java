@@ -95,6 +95,26 @@ final class EtcdSystem
                 Snapshots,
                 Upgrades,
                 FaultControls {
+    /** What Schism's own client offers with every version. */
+    static final Set<Class<?>> CAPABILITIES = Set.of(
+            KeyValue.class,
+            Ranges.class,
+            Pages.class,
+            Transactions.class,
+            GuardedObjects.class,
+            Locks.class,
+            RevisionedStore.class,
+            RangeStore.class,
+            TransactionalStore.class,
+            MultiVersionStore.class,
+            WatchableStore.class,
+            FilteredWatchStore.class,
+            LeaseStore.class,
+            LockStore.class,
+            Leases.class,
+            Watches.class,
+            Replica.class);
+
     private static final Duration START_STAGGER = Duration.ofMillis(150);
 
     private final EtcdRelease release;
@@ -164,6 +184,7 @@ final class EtcdSystem
                 release.image().isPresent() ? "image" : "binary",
                 release.image().orElse(release.program()));
         description.putAll(settings.all());
+        description.remove(EtcdSettings.PREFIX.name());
         apiServer.ifPresent(program -> description.put("api-server", ApiServers.version(program)));
         description.put("pre-vote", EtcdFlags.preVote(release.version(), settings) ? "on" : "off");
         return description;
@@ -399,24 +420,7 @@ final class EtcdSystem
         if (settings.get(EtcdSettings.CLIENT) != Client.PINNED) {
             return Set.of(KeyValue.class, Transactions.class);
         }
-        Set<Class<?>> abilities = new HashSet<>(Set.of(
-                KeyValue.class,
-                Ranges.class,
-                Pages.class,
-                Transactions.class,
-                GuardedObjects.class,
-                Locks.class,
-                RevisionedStore.class,
-                RangeStore.class,
-                TransactionalStore.class,
-                MultiVersionStore.class,
-                WatchableStore.class,
-                FilteredWatchStore.class,
-                LeaseStore.class,
-                LockStore.class,
-                Leases.class,
-                Watches.class,
-                Replica.class));
+        Set<Class<?>> abilities = new HashSet<>(CAPABILITIES);
         if (oldest.atLeast(3, 7)) {
             abilities.add(StreamedRanges.class);
         }

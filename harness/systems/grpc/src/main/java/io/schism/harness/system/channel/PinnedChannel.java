@@ -2,7 +2,9 @@ package io.schism.harness.system.channel;
 
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
@@ -53,7 +55,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     private final SharedConnection connection;
-    private final ManagedChannel channel;
+    private final Channel channel;
     private final Duration timeout;
     private final Function<Status, Kind> errorClassifier;
     /** Cancels the calls of this channel without affecting other channels on the same connection. */
@@ -61,9 +63,13 @@ public final class PinnedChannel implements OperatorClient.Connection {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private PinnedChannel(SharedConnection connection, Duration timeout, Function<Status, Kind> errorClassifier) {
+    private PinnedChannel(
+            SharedConnection connection,
+            Duration timeout,
+            Function<Status, Kind> errorClassifier,
+            ClientInterceptor... interceptors) {
         this.connection = connection;
-        this.channel = connection.channel();
+        this.channel = ClientInterceptors.intercept(connection.channel(), interceptors);
         this.timeout = timeout;
         this.errorClassifier = errorClassifier;
     }
@@ -81,13 +87,18 @@ public final class PinnedChannel implements OperatorClient.Connection {
         return open(address, timeout, errorClassifier, Optional.empty());
     }
 
-    /** Opens a channel like {@link #open(InetSocketAddress, Duration, Function)}, with TLS if a context is given. */
+    /**
+     * Opens a channel like {@link #open(InetSocketAddress, Duration, Function)}, with TLS if a context is given.
+     *
+     * @param interceptors see every call and stream of the channel, the last one first
+     */
     public static PinnedChannel open(
             InetSocketAddress address,
             Duration timeout,
             Function<Status, Kind> errorClassifier,
-            Optional<SslContext> tls) {
-        return new PinnedChannel(SharedConnection.acquire(address, tls), timeout, errorClassifier);
+            Optional<SslContext> tls,
+            ClientInterceptor... interceptors) {
+        return new PinnedChannel(SharedConnection.acquire(address, tls), timeout, errorClassifier, interceptors);
     }
 
     /** Classifies gRPC transport errors, for systems that report their own errors in the response body. */
@@ -244,8 +255,9 @@ public final class PinnedChannel implements OperatorClient.Connection {
      * would appear to be down. The current call still fails fast.
      */
     private void resetBackoff() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
+        ManagedChannel shared = connection.channel();
+        if (shared.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            shared.resetConnectBackoff();
         }
     }
 

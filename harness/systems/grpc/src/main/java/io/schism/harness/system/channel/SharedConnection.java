@@ -22,10 +22,11 @@ final class SharedConnection {
 
     private record Peer(InetSocketAddress address, Optional<SslContext> tls) {
         ManagedChannel channel() {
-            NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
-                    .disableRetry()
-                    .proxyDetector(target -> null)
-                    .maxInboundMessageSize(64 << 20);
+            // Given a name, gRPC resolves it again whenever the connection fails.
+            NettyChannelBuilder builder = address.isUnresolved()
+                    ? NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
+                    : NettyChannelBuilder.forAddress(address);
+            builder.disableRetry().proxyDetector(target -> null).maxInboundMessageSize(64 << 20);
             tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
             return builder.build();
         }
