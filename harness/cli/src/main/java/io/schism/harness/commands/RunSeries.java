@@ -176,7 +176,7 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
         boolean faultsSpecified = run.commandLine().stream()
                 .anyMatch(argument -> List.of("--faults", "--plan", "--nemesis").contains(argument.split("=", 2)[0]));
         return "none".equals(run.configuration().get("faults"))
-                        && !run.configuration().containsKey("endpoints")
+                        && List.of().equals(run.configuration().getOrDefault("endpoints", List.of()))
                         && !faultsSpecified
                         && run.nodes().size() > 1
                 ? "next    No faults were injected. Add --faults partition to partition the network.\n"

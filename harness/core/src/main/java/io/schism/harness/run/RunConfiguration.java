@@ -211,9 +211,7 @@ public record RunConfiguration(
         map.put("system", system.name());
         map.put("env", environment());
         map.put("hosts", hosts);
-        if (!endpoints.isEmpty()) {
-            map.put("endpoints", endpoints.stream().map(Endpoint::toString).toList());
-        }
+        map.put("endpoints", endpoints.stream().map(Endpoint::toString).toList());
         map.put("nodes", nodes);
         map.put("workload", workload());
         boolean generated = plan.isEmpty();

@@ -79,15 +79,15 @@ final class EtcdEndpoints implements AutoCloseable {
      *
      * @throws EnvironmentException if that fails
      */
-    ResponseHeader greet(Endpoint endpoint, boolean logIn) {
-        return greet(endpoint, logIn, CONNECTION_ATTEMPTS);
+    ResponseHeader greet(Endpoint endpoint, boolean authenticate) {
+        return greet(endpoint, authenticate, CONNECTION_ATTEMPTS);
     }
 
-    private ResponseHeader greet(Endpoint endpoint, boolean logIn, int attempts) {
+    private ResponseHeader greet(Endpoint endpoint, boolean authenticate, int attempts) {
         Target target = new Target(endpoint.address(), FIRST_TIMEOUT);
         PinnedChannel channel = probe(target).channel();
         try {
-            if (logIn) {
+            if (authenticate) {
                 login.logIn(channel);
             }
             return read(channel);
@@ -95,7 +95,7 @@ final class EtcdEndpoints implements AutoCloseable {
             if (e.kind() == Kind.NOT_SENT && attempts > 1) {
                 probes.remove(target);
                 channel.close();
-                return greet(endpoint, logIn, attempts - 1);
+                return greet(endpoint, authenticate, attempts - 1);
             }
             Throwable cause = e;
             while (cause.getCause() != null) {
