@@ -2,6 +2,7 @@ package io.schism.harness.environment.image;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.Subprocess;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -130,7 +131,7 @@ public final class RootFilesystem {
     /** Writes the archive and closes the stream. */
     public void writeTo(OutputStream out) throws IOException {
         try {
-            write(out);
+            write(new BufferedOutputStream(out, 1 << 16)); // a tar stream writes 512 bytes at a time
         } finally {
             cleanup.run();
         }
