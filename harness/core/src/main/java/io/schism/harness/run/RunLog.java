@@ -6,6 +6,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedCheck;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Formats;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -420,6 +421,10 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         directory.writeVerdict(result, List.copyOf(notes));
         int written = notes.size();
         RunRecord record = record(finalInfo, result);
+        if (!recorder.inMemory() && result.verdict() == Verdict.INVALID) {
+            // The comparison reads a long history again, which can take minutes. Let the user start without it.
+            var unused = writeReport(record);
+        }
         Classification classified = Classification.NONE;
         try {
             classified = recognition.apply(record);
@@ -435,16 +440,25 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
             directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
             record = record.with(result, List.copyOf(notes));
         }
-        try {
-            directory.writeReport(Report.html(record, directory, logFormat));
-            Report.picture(record).ifPresent(directory::writePicture);
-        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
-            note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
+        Optional<String> problem = writeReport(record);
+        if (problem.isPresent()) {
+            note("the report could not be written: " + problem.get());
             directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
             record = record.with(result, List.copyOf(notes));
         }
         return new RunOutcome(directory.path(), result, record);
+    }
+
+    /** Writes the report, and returns the reason if that failed. */
+    private Optional<String> writeReport(RunRecord record) {
+        try {
+            directory.writeReport(Report.html(record, directory, logFormat));
+            Report.picture(record).ifPresent(directory::writePicture);
+            return Optional.empty();
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
+            return Optional.of(Heap.exhaustion(e).orElseGet(e::toString));
+        }
     }
 
     private RunRecord record(RunInfo finalInfo, CheckResult result) {
