@@ -7,6 +7,8 @@ import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.AtomicFile;
 import io.schism.results.store.Json;
 import io.schism.results.store.JsonLines;
+import io.schism.results.store.RunDirectory;
+import io.schism.results.store.RunStore;
 import io.schism.results.store.RunStoreException;
 import java.io.File;
 import java.io.IOException;
@@ -184,12 +186,31 @@ public final class RunProcess {
         Duration timeout = timeout(startedRun.command());
         boolean inTime = process.map(each -> awaitOrTerminate(each, timeout)).orElse(true);
         Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
-        if (!inTime) {
-            return new Outcome(null, "the run did not end within " + timeout.toMinutes() + " min", null, took);
-        }
         return outcome(out())
-                .map(outcome -> ended(outcome, took))
-                .orElseGet(() -> new Outcome(null, lastError(err()), null, took));
+                .filter(printed -> inTime)
+                .map(printed -> ended(printed, took))
+                .or(() -> storedViolation(startedRun, took))
+                .orElseGet(() -> new Outcome(
+                        null,
+                        inTime ? lastError(err()) : "the run did not end within " + timeout.toMinutes() + " min",
+                        null,
+                        took));
+    }
+
+    /** Returns the invalid verdict that a run stored before it hung or died. A retry might not find it again. */
+    private Optional<Outcome> storedViolation(StartedRun startedRun, Duration took) {
+        Path runs = baseDirectory.resolve("runs");
+        try {
+            RunDirectory run = RunStore.open(runs.resolve(Files.readSymbolicLink(runs.resolve("latest"))));
+            if (Files.getLastModifiedTime(run.verdictFile()).toInstant().isBefore(startedRun.at())) {
+                return Optional.empty();
+            }
+            return run.readVerdict()
+                    .filter(result -> result.verdict() == Verdict.INVALID)
+                    .map(result -> new Outcome(Verdict.INVALID, result.reason(), run.path(), took));
+        } catch (IOException | RunStoreException e) {
+            return Optional.empty(); // the run did not get that far
+        }
     }
 
     /** Returns the time after which a run counts as hung. */
