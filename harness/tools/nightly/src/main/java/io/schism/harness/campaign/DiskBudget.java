@@ -42,10 +42,11 @@ final class DiskBudget {
                 if (size <= goal) {
                     return;
                 }
-                Path directory = campaignDirectory.path().resolve(run.directory());
+                Path directory =
+                        campaignDirectory.path().resolve(run.directory()).normalize();
                 if (run.verdict() == Verdict.VALID
                         && !run.hasFailure()
-                        && !run.directory().isEmpty()
+                        && isRunDirectory(directory)
                         && Files.isDirectory(directory)) {
                     size -= prune(directory);
                 }
@@ -53,6 +54,12 @@ final class DiskBudget {
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
         }
+    }
+
+    /** Returns whether a path lies below the campaign's runs. The list of runs may come from another machine. */
+    private boolean isRunDirectory(Path directory) {
+        Path runs = campaignDirectory.path().resolve("runs").normalize();
+        return directory.startsWith(runs) && !directory.equals(runs);
     }
 
     /** Performs a write. If the disk is full, prunes old runs and retries until the budget is spent. */

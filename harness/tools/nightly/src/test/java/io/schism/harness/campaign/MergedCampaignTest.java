@@ -114,6 +114,21 @@ class MergedCampaignTest {
     }
 
     @Test
+    void prunesOnlyRunsInsideShard() throws IOException {
+        Path outside =
+                Files.writeString(Files.createDirectory(root.resolve("other")).resolve("history.jsonl"), "x");
+        Path one = shard("one", Verdict.INVALID, run(1, "runs/../../other", Verdict.VALID));
+        CampaignDirectory.at(one).add(run(2, "runs/set/a", Verdict.VALID));
+        Path inside = Files.writeString(
+                Files.createDirectories(one.resolve("runs/set/a")).resolve("history.jsonl"), "x");
+
+        new DiskBudget(CampaignDirectory.at(one), 0, line -> {}).enforce();
+
+        assertThat(outside).exists();
+        assertThat(inside).doesNotExist();
+    }
+
+    @Test
     void rejectsDuplicateShard() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
 
