@@ -147,7 +147,16 @@ public final class MergedCampaign {
         Stream<String> unfinished = shards.stream()
                 .filter(shard -> !shard.missing().isEmpty())
                 .map(shard -> "shard " + shard.part() + ": " + shard.missing());
-        return Stream.concat(absent, unfinished).reduce((some, next) -> some + ", " + next);
+        // Even a shard without time for a run has its canary, so an empty one was not copied completely.
+        Stream<String> empty = shardDirectories.stream()
+                .filter(part -> CampaignDirectory.at(part).runs().isEmpty())
+                .filter(part -> CampaignShard.read(part)
+                        .filter(shard -> !shard.missing().isEmpty())
+                        .isEmpty())
+                .map(part -> part + " has no runs");
+        return Stream.of(absent, unfinished, empty)
+                .flatMap(clauses -> clauses)
+                .reduce((some, next) -> some + ", " + next);
     }
 
     private static String name(int part) {

@@ -69,6 +69,20 @@ class MergedCampaignTest {
     }
 
     @Test
+    void isUnknownWhenFinishedShardHasLostItsRuns() throws IOException {
+        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
+        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.INVALID));
+        new CampaignShard(1, 2, 0, "", false, "abc").write(CampaignDirectory.at(one));
+        new CampaignShard(2, 2, 0, "", false, "abc").write(CampaignDirectory.at(two));
+        Files.delete(two.resolve("campaign.jsonl"));
+
+        CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains(two + " has no runs");
+    }
+
+    @Test
     void isUnknownWhenShardWasStopped() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
