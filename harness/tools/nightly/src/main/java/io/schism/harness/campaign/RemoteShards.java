@@ -211,6 +211,8 @@ public final class RemoteShards implements AutoCloseable {
         problems.forEach((number, problem) -> CampaignShard.read(shard(number).path())
                 .filter(CampaignShard::resumable)
                 .ifPresent(shard -> shard.interrupted(problem).write(shard(number))));
+        // A resumed campaign may have other rules for passing than those with which the shards started.
+        numbers().forEach(number -> matrix.file().write(shard(number)));
         List<Path> directories =
                 numbers().mapToObj(number -> shard(number).path()).toList();
         CampaignReport report = MergedCampaign.of(matrix.plugins(), directories, campaign, baseline);
