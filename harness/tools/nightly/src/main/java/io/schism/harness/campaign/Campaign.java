@@ -50,6 +50,8 @@ public final class Campaign {
 
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
+    /** The planned runs that were skipped because their target kept failing without a verdict. */
+    private int skippedRuns;
 
     private Baseline baseline = Baseline.EMPTY;
     private Gate gate;
@@ -240,6 +242,7 @@ public final class Campaign {
                 continue;
             }
             if (executor.isBackingOff(planned.target())) {
+                skippedRuns++;
                 TimeBudget.pause(SECOND);
             } else {
                 executor.executeWithRetry(plan.number(), planned, gate);
@@ -271,6 +274,9 @@ public final class Campaign {
             }
             return "no run was executed: " + time.describeElapsed() + " elapsed, and a run takes about "
                     + Formats.duration(time.averageRunDuration().toNanos()) + "; increase --budget";
+        }
+        if (skippedRuns * 100.0 > gate.maxUnknown() * (completedRuns + skippedRuns)) {
+            return "repeated harness errors made the campaign skip " + Formats.count(skippedRuns, "planned run");
         }
         return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
     }
