@@ -16,6 +16,10 @@ public record Assessment(Result safety, Result limits, Result completeness) {
     /** The name under which the limits of a run appear among its checkers. */
     public static final String LIMITS = "limits";
 
+    /** The keys in a checker's details that say that it gave up on part of the history. */
+    private static final List<String> UNDECIDED_DETAILS =
+            List.of("unknownKeyCount", "incompleteReason", "budgetExhausted");
+
     /** One of the three results, with a reason for people to read. */
     public record Result(Verdict verdict, String reason) {}
 
@@ -30,7 +34,12 @@ public record Assessment(Result safety, Result limits, Result completeness) {
         Optional<Result> violation =
                 first(others, Verdict.INVALID).map(part -> new Result(part.verdict(), part.reason()));
         Optional<Result> incomplete = first(others, Verdict.UNKNOWN)
-                .map(part -> new Result(part.verdict(), part.checker() + ": " + part.reason()));
+                .map(part -> new Result(part.verdict(), part.checker() + ": " + part.reason()))
+                .or(() -> others.stream()
+                        .filter(part -> part.verdict() == Verdict.INVALID && partlyUndecided(part))
+                        .findFirst()
+                        .map(part -> new Result(
+                                Verdict.UNKNOWN, part.checker() + ": part of the history could not be checked")));
         return new Assessment(
                 violation.orElse(
                         incomplete.isPresent()
@@ -40,6 +49,13 @@ public record Assessment(Result safety, Result limits, Result completeness) {
                         .map(part -> new Result(part.verdict(), part.reason()))
                         .orElse(new Result(Verdict.VALID, "no limits were set")),
                 incomplete.orElse(new Result(Verdict.VALID, "the run ended as planned, and every checker decided")));
+    }
+
+    /** Returns whether a checker left something undecided, which its invalid verdict does not show. */
+    private static boolean partlyUndecided(CheckResult result) {
+        return result.verdict() == Verdict.UNKNOWN
+                || UNDECIDED_DETAILS.stream().anyMatch(result.details()::containsKey)
+                || result.parts().stream().anyMatch(Assessment::partlyUndecided);
     }
 
     /** Returns the result of a run's limits; empty if the run had none. */
