@@ -15,6 +15,9 @@ final class ExternalCluster {
     /** The only allowed value of {@code --faults}. */
     static final String FAULTS = "none";
 
+    /** Some workloads rewrite a growing value, so the stored bytes are quadratic in the operations per key. */
+    private static final int MAX_OPERATIONS_PER_KEY = 1_000;
+
     private ExternalCluster() {}
 
     /**
@@ -37,6 +40,10 @@ final class ExternalCluster {
                 "Schism injects no faults into a running cluster; omit it, and inject them with your own tools");
         refuse(run.rate() == 0, "--rate 0", "the load on a running cluster is bounded; give a rate such as 500");
         refuse(run.soak().preload() > 0, "--preload", "it could fill the cluster's storage; omit it");
+        refuse(
+                run.operationsPerKey() > MAX_OPERATIONS_PER_KEY,
+                "--ops-per-key above " + MAX_OPERATIONS_PER_KEY,
+                "growing values could fill the cluster's storage; lower it");
         refuse(run.program().isPresent(), "--binary", "the cluster is already running; omit it");
         refuse(run.nodes() != run.endpoints().size(), "--nodes", "each endpoint is one node; omit it");
         return system.attach(options, run.endpoints(), run.rate());

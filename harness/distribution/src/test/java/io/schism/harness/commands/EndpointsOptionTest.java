@@ -14,6 +14,7 @@ class EndpointsOptionTest {
             --system etcd --endpoints a:1 --plan builtin:slow-leader | --plan cannot be used with --endpoints
             --system etcd --endpoints a:1 --rate 0              | --rate 0 cannot be used with --endpoints
             --system etcd --endpoints a:1 --preload 1MB         | --preload cannot be used with --endpoints
+            --system etcd --endpoints a:1 --ops-per-key 1001    | --ops-per-key above 1000 cannot be used
             --system etcd --endpoints a:1 --nodes 3             | --nodes cannot be used with --endpoints
             --system etcd --endpoints a:1 --workload kubernetes | needs a cluster of its own
             --system etcd --endpoints a:1 --workload lease      | needs a cluster of its own
