@@ -2,7 +2,12 @@ package io.schism.harness.system.etcd;
 
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusResponse;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.harness.environment.Endpoint;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
@@ -253,18 +258,32 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
         List<Long> leases = sandbox.close();
         boolean interrupted = Thread.interrupted();
         try (cluster) {
-            if (used) {
-                progress.accept(remove(leases)
-                        .map(error -> "could not remove the run's keys (" + error
-                                + "); its leases expire, but run: etcdctl del --prefix " + prefix)
-                        .orElse("removed the run's keys and leases"));
+            if (!used) {
+                return List.of();
             }
+            Optional<String> failure = remove(leases)
+                    .map(error -> "could not remove the run's keys (" + error
+                            + "); its leases expire, but run: etcdctl del --prefix " + prefix);
+            progress.accept(failure.orElse("removed the run's keys and leases"));
+            return failure.<Checker>map(FailedCleanup::new).stream().toList();
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
-        return List.of();
+    }
+
+    /** Records a failed cleanup among the run's results. Like any failed teardown, it does not change the verdict. */
+    private record FailedCleanup(String message) implements IncrementalChecker {
+        @Override
+        public String name() {
+            return "cleanup";
+        }
+
+        @Override
+        public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+            return IncrementalCheck.decidedAtEnd(operation -> {}, () -> CheckResult.valid(name(), message));
+        }
     }
 
     /** Tries the members in turn, and returns the last error if none succeeds in time. */
