@@ -22,8 +22,8 @@ import java.util.function.Function;
 /**
  * Keeps the check honest while other clients can write to the cluster. Thread-safe.
  *
- * <p>Schism stores each value with a tag of the run, so a value from another client is recognized even if it is the
- * same number. A read of such a value is recorded as failed, which leaves it out of the check. That is sound: a
+ * <p>Schism stores each value with a tag that depends on the run and the value, so a value from another
+ * client is recognized even if it is the same number. A read of such a value is recorded as failed, which leaves it out of the check. That is sound: a
  * linearizable history stays linearizable without a write and the reads that saw it. A read that finds the user's key
  * missing after Schism wrote it is left out too, because another client may have deleted it. The keys of the
  * background load are not advertised, so a missing one counts as a violation.
@@ -35,8 +35,7 @@ final class OutsideWrites implements IncrementalChecker {
     private static final String NAME = "outside-writes";
     private static final int MAX_QUOTED_LENGTH = 40;
 
-    private final String tag =
-            "#" + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt());
+    private final int salt = ThreadLocalRandom.current().nextInt();
     private volatile boolean userKeyWritten;
 
     /** Ends a read whose result says nothing about Schism's own writes. */
@@ -95,18 +94,23 @@ final class OutsideWrites implements IncrementalChecker {
             return read.map(found -> new Versioned(untagged(found.value()), found.version(), found.revision()));
         }
 
+        private String tagged(String value) {
+            return value + "#" + HexFormat.of().toHexDigits((short) (salt + 40_503 * value.hashCode()));
+        }
+
         private String untagged(String value) {
-            if (!value.endsWith(tag)) {
+            String plain = value.substring(0, Math.max(0, value.lastIndexOf('#')));
+            if (!value.equals(tagged(plain))) {
                 throw new OutsideWriteException("returned \""
                         + (value.length() > MAX_QUOTED_LENGTH ? value.substring(0, MAX_QUOTED_LENGTH) + "…" : value)
                         + "\", which Schism did not write");
             }
-            return value.substring(0, value.length() - tag.length());
+            return plain;
         }
 
         @Override
         public long put(String key, String value) {
-            long revision = store.put(key, value + tag);
+            long revision = store.put(key, tagged(value));
             if (key.equals(PlayWorkload.USER_KEY_NAME)) {
                 userKeyWritten = true;
             }
@@ -115,7 +119,7 @@ final class OutsideWrites implements IncrementalChecker {
 
         @Override
         public boolean compareAndSet(String key, String expected, String replacement) {
-            return store.compareAndSet(key, expected + tag, replacement + tag);
+            return store.compareAndSet(key, tagged(expected), tagged(replacement));
         }
     }
 

@@ -52,6 +52,16 @@ class OutsideWritesTest {
     }
 
     @Test
+    void isUnknownIfAnotherClientCopiesTheTag() {
+        call("write", 1L);
+        call("read", null);
+        data.put(KEY, "7" + data.get(KEY).substring(1));
+        call("read", null);
+
+        assertThat(verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
     void isUnknownIfAnotherClientDeletesTheKey() {
         call("write", 1L);
         call("read", null);
