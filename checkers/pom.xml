@@ -30,24 +30,29 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <!-- With -Pit, runs the randomized tests in full; see Trials. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <includes>
-            <include>**/*Test.java</include>
-          </includes>
-          <groups>randomized</groups>
-          <!-- These tests compute for minutes, so they keep the optimizing compiler. -->
-          <argLine>-XX:+UseSerialGC ${schism.test.jvm}</argLine>
-          <systemPropertyVariables>
-            <schism.trials>all</schism.trials>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>soak</id>
+      <build>
+        <plugins>
+          <!-- With -Pit,soak, runs the randomized tests in full; see Trials. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/*Test.java</include>
+              </includes>
+              <groups>randomized</groups>
+              <!-- These tests compute for minutes, so they keep the optimizing compiler. -->
+              <argLine>-XX:+UseSerialGC ${schism.test.jvm}</argLine>
+              <systemPropertyVariables>
+                <schism.trials>all</schism.trials>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

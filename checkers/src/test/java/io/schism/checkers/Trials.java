@@ -1,8 +1,8 @@
 package io.schism.checkers;
 
 /**
- * Scales randomized tests. {@code mvn verify} runs the first tenth of their trials. With {@code -Pit}, Failsafe runs
- * the tests that carry the tag {@link #TAG} again in full; {@code -Dschism.trials=all} does the same for any run.
+ * Scales randomized tests. {@code mvn verify} runs the first tenth of their trials. With {@code -Pit,soak}, Failsafe
+ * runs the tests that carry the tag {@link #TAG} again in full; {@code -Dschism.trials=all} does the same for any run.
  */
 public final class Trials {
     public static final String TAG = "randomized";
