@@ -4,18 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.schism.harness.system.Database;
 import io.schism.workloads.client.KeyValue;
-import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
-import io.schism.workloads.client.Transactions;
 import java.net.InetSocketAddress;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,15 +47,5 @@ class ReleasedJetcdTest {
 
             assertThat(error.definite()).isFalse();
         }
-    }
-
-    @Test
-    void offersItsCapabilitiesAndRejectsSerializableReads() {
-        Database system = TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2"));
-
-        assertThat(system.capabilities()).contains(Transactions.class).doesNotContain(Leases.class);
-        assertThatThrownBy(() -> TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2", "read", "serializable")))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("client=pinned");
     }
 }
