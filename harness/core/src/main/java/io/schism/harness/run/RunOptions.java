@@ -6,18 +6,14 @@ import io.schism.harness.plugin.Plugins;
 import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.SystemWorkloads;
 import io.schism.harness.system.TestDefaults;
-import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Intensity;
-import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.Target;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +33,7 @@ public final class RunOptions {
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            completionCandidates = SystemNames.class,
+            completionCandidates = OptionValues.Systems.class,
             description = "System under test: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private @Nullable String system =
             Plugins.installed().systemNames().stream().findFirst().orElse(null);
@@ -45,7 +41,7 @@ public final class RunOptions {
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            completionCandidates = EnvironmentNames.class,
+            completionCandidates = OptionValues.Environments.class,
             description = "Where nodes run: ${COMPLETION-CANDIDATES} (default: the first).")
     private @Nullable String environment;
 
@@ -76,7 +72,7 @@ public final class RunOptions {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            completionCandidates = WorkloadNames.class,
+            completionCandidates = OptionValues.Workloads.class,
             description = {
                 "Client workload, such as register (default), store, append, set or lock.",
                 "All workloads: ${COMPLETION-CANDIDATES}. See docs/reference/workloads.md."
@@ -86,7 +82,7 @@ public final class RunOptions {
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            completionCandidates = FaultNames.class,
+            completionCandidates = OptionValues.Faults.class,
             description = {
                 "none, all, targeted, or a list of fault[:variant][@target], such as kill@leader,clock:bump "
                         + "(default: partition,kill,pause).",
@@ -104,7 +100,7 @@ public final class RunOptions {
     @Option(
             names = "--intensity",
             paramLabel = "NAME",
-            completionCandidates = ProfileNames.class,
+            completionCandidates = OptionValues.Intensities.class,
             description = {
                 "Fault frequency and severity: low, medium (default) or high.",
                 "Mean intervals: ${COMPLETION-CANDIDATES}."
@@ -115,7 +111,7 @@ public final class RunOptions {
             names = "--targets",
             split = ",",
             paramLabel = "LIST",
-            completionCandidates = TargetNames.class,
+            completionCandidates = OptionValues.Targets.class,
             description = "Restrict faults to these targets: ${COMPLETION-CANDIDATES} (default: set by --intensity).")
     private List<String> targets = List.of();
 
@@ -174,7 +170,7 @@ public final class RunOptions {
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            completionCandidates = SettingNames.class,
+            completionCandidates = OptionValues.Settings.class,
             description = {
                 "System setting, such as election-timeout=2s; repeatable.",
                 "Settings: ${COMPLETION-CANDIDATES}. See docs/reference/systems.md."
@@ -497,76 +493,5 @@ public final class RunOptions {
     public RunOptions commandLine(List<String> commandArguments) {
         this.commandLine = commandArguments;
         return this;
-    }
-
-    /**
-     * The system names shown in {@code --help}. Lists only installed systems, so that the help does not depend on
-     * {@code --plugin}.
-     */
-    private static final class SystemNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Plugins.installed().systems().stream()
-                    .map(DatabaseProvider::name)
-                    .iterator();
-        }
-    }
-
-    private static final class EnvironmentNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Plugins.installed().environments().stream()
-                    .map(EnvironmentProvider::name)
-                    .iterator();
-        }
-    }
-
-    private static final class WorkloadNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Plugins.installed().systems().stream()
-                    .flatMap(type -> SystemWorkloads.of(type).workloads().stream())
-                    .map(Workload::name)
-                    .distinct()
-                    .iterator();
-        }
-    }
-
-    private static final class FaultNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Plugins.installed().faults().families().stream()
-                    .map(FaultFamily::name)
-                    .iterator();
-        }
-    }
-
-    private static final class ProfileNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Arrays.stream(Intensity.values())
-                    .map(profile -> profile.id() + " (a fault every "
-                            + profile.interval().toSeconds() + " s)")
-                    .iterator();
-        }
-    }
-
-    private static final class TargetNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Arrays.stream(Target.values()).map(Target::id).iterator();
-        }
-    }
-
-    private static final class SettingNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Plugins.installed().systems().stream().map(SettingNames::of).iterator();
-        }
-
-        private static String of(DatabaseProvider system) {
-            return "for " + system.name() + " "
-                    + system.parameters().stream().map(Parameter::name).collect(Collectors.joining(", "));
-        }
     }
 }
