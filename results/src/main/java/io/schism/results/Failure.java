@@ -41,7 +41,27 @@ public record Failure(String checker, String anomaly, String bug, long count, St
 
     /** Returns the failures of one invalid checker: at least one, and one for each anomaly that it lists or counts. */
     public static List<Failure> of(CheckResult part) {
-        String checker = part.checker();
+        return merge(invalidChecks(part).stream().flatMap(check -> of(part.checker(), check).stream()));
+    }
+
+    /** Returns the single checks that make a result invalid: the result itself, unless it combines others. */
+    public static List<CheckResult> invalidChecks(CheckResult result) {
+        List<CheckResult> nested = result.parts().stream()
+                .filter(part -> part.verdict() == Verdict.INVALID)
+                .flatMap(part -> invalidChecks(part).stream())
+                .toList();
+        return nested.isEmpty() || !result.evidence().isEmpty() ? List.of(result) : nested;
+    }
+
+    /** Adds up the failures that have the same checker, anomaly and known bug, in order of first occurrence. */
+    public static List<Failure> merge(Stream<Failure> failures) {
+        Map<List<String>, Failure> merged = new LinkedHashMap<>();
+        failures.forEach(each -> merged.merge(List.of(each.checker, each.anomaly, each.bug), each, Failure::plus));
+        return List.copyOf(merged.values());
+    }
+
+    /** Returns the failures of one of the {@link #invalidChecks} of a checker. */
+    public static List<Failure> of(String checker, CheckResult part) {
         Map<String, Failure> failures = new LinkedHashMap<>();
         evidence(part)
                 .forEach(each -> failures.merge(

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations: {@code add} is invoked with an integer. {@code read} returns an integer, or null for 0. A final read
  * is one invoked with the value {@code "final"}, after the last add; other reads are not checked.
  *
- * <p>Anomaly: {@code wrong-sum}. The verdict is unknown without final reads. Ignores the budget.
+ * <p>Anomaly: {@code wrong-sum}. The verdict is unknown without final reads. Ignores the time budget.
  */
 public final class ConvergentCounter implements Checker {
     private static final String NAME = "convergent-counter";
@@ -40,7 +40,7 @@ public final class ConvergentCounter implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Sums sums = Sums.of(history);
         FinalReads last = FinalReads.of(history);
         last.succeeded().forEach((process, index) -> {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations: {@code add} is invoked with an element. {@code read} returns the list of all elements. A final read is
  * one invoked with the value {@code "final"}, after the last add.
  *
- * <p>Anomaly: {@code missing}. The verdict is unknown without final reads. Ignores the budget.
+ * <p>Anomaly: {@code missing}. The verdict is unknown without final reads. Ignores the time budget.
  */
 public final class ConvergentSet implements Checker {
     private static final String NAME = "convergent-set";
@@ -36,7 +36,7 @@ public final class ConvergentSet implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Map<Object, Integer> known = firstKnown(history);
         FinalReads last = FinalReads.of(history);
         last.succeeded().forEach((process, index) -> {

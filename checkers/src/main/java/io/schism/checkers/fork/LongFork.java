@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Anomalies: {@code long-fork}, when each of two reads observed a write that the other missed, and
  * {@code unexpected-value}, when a read returned a value whose write failed or had not been invoked. Takes time
- * quadratic in the number of keys per read, and ignores the budget.
+ * quadratic in the number of keys per read, and ignores the time budget.
  */
 public final class LongFork implements Checker {
     private static final String NAME = "long-fork";
@@ -41,7 +41,7 @@ public final class LongFork implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Map<String, Object> initialValues = initialValues(history);
         Map<String, Object> attemptedWrites = new HashMap<>();
         Map<ObservedOrder, Snapshot> seen = new HashMap<>();

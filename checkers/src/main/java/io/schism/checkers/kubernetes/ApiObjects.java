@@ -42,10 +42,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The anomalies are {@code stale-list}, {@code incomplete-list}, {@code mixed-list} (an object from a later
  * revision), {@code stale-cache}, {@code missed-event}, {@code early-bookmark}, {@code repeated-event},
  * {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code failed-write-applied} and
- * {@code lease-expired-early}. Ignores the budget.
+ * {@code lease-expired-early}. Ignores the time budget.
  */
 public final class ApiObjects implements Checker {
     private static final String NAME = "kubernetes";
+    private static final String COUNTS = "anomalies";
+
     /**
      * Maps the name of each violated watch guarantee, as {@link Watch} reports it, to an anomaly name in Kubernetes
      * terms.
@@ -66,7 +68,7 @@ public final class ApiObjects implements Checker {
         History watches = History.of(
                 history.operations().stream().map(ApiObjects::toWatchFormat).toList());
         CheckResult watch = renamed(history, new Watch().check(watches, budget));
-        CheckResult objects = new Pass(history, watches).run();
+        CheckResult objects = new Pass(history, watches, budget).run();
         // If the watch check is not valid, list its result first, because a missed event explains a stale cache.
         boolean lists = watch.verdict() == Verdict.VALID;
         return CheckResult.compose(NAME, lists ? List.of(objects, watch) : List.of(watch, objects));
@@ -95,9 +97,17 @@ public final class ApiObjects implements Checker {
 
     private static CheckResult renamed(History history, CheckResult watch) {
         List<Evidence> evidence = new ArrayList<>();
+        Map<String, Long> counts = new LinkedHashMap<>();
+        if (watch.details().get(COUNTS) instanceof Map<?, ?> original) {
+            original.forEach((title, count) -> counts.merge(anomaly(String.valueOf(title)), (Long) count, Long::sum));
+        }
         for (Evidence each : watch.evidence()) {
             boolean late = each.title().equals("reliable") && cameLater(history, each);
-            String title = late ? "early-bookmark" : NAMES.getOrDefault(each.title(), "wrong-event");
+            String title = late ? "early-bookmark" : anomaly(each.title());
+            if (late) {
+                counts.computeIfPresent(anomaly(each.title()), (name, count) -> count == 1 ? null : count - 1);
+                counts.merge(title, 1L, Long::sum);
+            }
             String description = each.message().substring(each.message().indexOf(": ") + 2);
             String message = label(title) + description + (late ? ", which it delivered later" : "");
             evidence.add(new Evidence(title, message, message, each.operations(), each.details(), each.drawing()));
@@ -108,7 +118,13 @@ public final class ApiObjects implements Checker {
                         .replace(
                                 watch.evidence().get(0).message(),
                                 evidence.get(0).message());
-        return new CheckResult("watches", watch.verdict(), reason, watch.details(), evidence, List.of());
+        Map<String, @Nullable Object> details = new LinkedHashMap<>(watch.details());
+        details.replace(COUNTS, counts);
+        return new CheckResult("watches", watch.verdict(), reason, details, evidence, List.of());
+    }
+
+    private static String anomaly(String watchGuarantee) {
+        return NAMES.getOrDefault(watchGuarantee, "wrong-event");
     }
 
     /** Returns the prefix of a violation message, such as {@code "Stale list: "}. */
@@ -145,7 +161,7 @@ public final class ApiObjects implements Checker {
         private static final long UNSEEN = Long.MAX_VALUE;
 
         private final History history;
-        private final ViolationCollector findings = new ViolationCollector("objects");
+        private final ViolationCollector findings;
         private final KnownChanges known;
         private final Map<Object, Long> written;
         /** Maps each history index to the highest revision that any client had observed before that operation. */
@@ -155,7 +171,8 @@ public final class ApiObjects implements Checker {
         private long cachedLists;
         private long writes;
 
-        Pass(History history, History watches) {
+        Pass(History history, History watches, Budget budget) {
+            this.findings = new ViolationCollector("objects", budget);
             this.history = history;
             this.known = KnownChanges.of(watches);
             this.written = known.written();

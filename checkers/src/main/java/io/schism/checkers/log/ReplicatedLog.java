@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * real-time edges either contains the {@code G1c-realtime} pattern above, or consists only of sends, which harms no
  * consumer. Polls may lag, so a message that a poll did not return implies no order.
  *
- * <p>The running time is proportional to the number of polled messages. Ignores the budget.
+ * <p>The running time is proportional to the number of polled messages. Ignores the time budget.
  */
 public final class ReplicatedLog implements Checker {
     private static final String NAME = "log";
@@ -53,7 +53,7 @@ public final class ReplicatedLog implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Logs logs = new Logs(history, findings);
         logs.collectOffsets();
         logs.checkProcessOrder();

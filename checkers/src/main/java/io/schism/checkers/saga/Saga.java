@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code steps-out-of-order}: a step is present although an earlier step is not.
  * </ul>
  *
- * <p>Indeterminate place and settle operations impose no constraint. Runs in one pass and ignores the budget.
+ * <p>Indeterminate place and settle operations impose no constraint. Runs in one pass and ignores the time budget.
  */
 public final class Saga implements Checker {
     private static final String NAME = "saga";
@@ -54,7 +54,7 @@ public final class Saga implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         OrderStates states = new OrderStates(history);
         Set<Long> checked = new HashSet<>();
         for (int i = 0; i < history.size(); i++) {

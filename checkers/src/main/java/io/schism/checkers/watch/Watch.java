@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change is known if a watch delivered it or a write was acknowledged for it. The state of a key before an event
  * is known only if watches cover every revision since its last change; otherwise is-create and prev-kv are skipped.
- * Revision 1 is the empty store, as in etcd. Takes O(watches × changes) time and ignores the budget.
+ * Revision 1 is the empty store, as in etcd. Takes O(watches × changes) time and ignores the time budget.
  */
 public final class Watch implements Checker {
     private static final String NAME = "watch";
@@ -50,7 +50,7 @@ public final class Watch implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         List<RecordedWatch> streams = streams(history, findings);
         KnownChanges known = KnownChanges.of(history, streams);
         for (RecordedWatch stream : streams) {

@@ -1,9 +1,12 @@
 package io.schism.checkers.kubernetes;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
 import org.junit.jupiter.api.Test;
@@ -112,6 +115,11 @@ class ApiObjectsTest {
                 .contains("Missed event: a watch by process 1 covered revisions 2 to 5 but omitted PUT o/a=y");
         assertThat(check(WRITES + FULL_WATCH + missing + later + list).reason())
                 .contains("Early bookmark: a watch by process 1 covered revisions 2 to 5 but omitted PUT o/a=y");
+        CheckResult watches =
+                check(WRITES + FULL_WATCH + missing + later + list).parts().get(0);
+        assertThat(watches.details().get("anomalies"))
+                .as("the counts use the names of the evidence")
+                .isEqualTo(watches.evidence().stream().collect(groupingBy(Evidence::title, counting())));
     }
 
     @ParameterizedTest

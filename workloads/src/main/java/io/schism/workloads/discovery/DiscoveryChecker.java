@@ -36,7 +36,7 @@ final class DiscoveryChecker implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         History reads = new Expansion(history, findings).reads();
         CheckResult leases = new FaultAwareLeaseChecker().check(reads, budget);
         CheckResult ghosts = findings.result(Map.of(), null, "every listed instance was registered");

@@ -30,7 +30,7 @@ final class ViewAgreementChecker implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        ViolationCollector findings = new ViolationCollector(NAME);
+        ViolationCollector findings = new ViolationCollector(NAME, budget);
         Map<Long, Integer> views = new HashMap<>();
         Set<Integer> followers = new TreeSet<>();
         Set<Integer> caughtUp = new TreeSet<>();

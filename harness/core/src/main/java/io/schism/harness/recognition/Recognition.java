@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Formats;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
@@ -40,7 +41,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Attributes each violation of a run to a known bug, or to none. A violation is attributed only if the version is
@@ -89,38 +93,85 @@ public final class Recognition {
         List<Recognizable> candidates = configured.stream()
                 .filter(bug -> bug.signature().affects(run.info()))
                 .toList();
-        List<Failure> failures = Failure.invalidParts(result).stream()
-                .flatMap(part -> recognition.attribute(part, candidates).stream())
-                .toList();
-        List<String> found = failures.stream()
-                .filter(failure -> !failure.exceedsLimit())
-                .map(Failure::bug)
+        List<Failure> failures = Failure.merge(
+                Check.in(result).stream().flatMap(check -> recognition.attribute(check, candidates).stream()));
+        return new Classification(failures, recognition.label(failures, configured, result));
+    }
+
+    /**
+     * One invalid check of a checker, which may combine several.
+     *
+     * @param checker the name of the workload's checker
+     * @param index the position among the checker's {@linkplain Failure#invalidChecks invalid checks}
+     */
+    private record Check(String checker, int index, CheckResult result) {
+        static List<Check> in(CheckResult run) {
+            return Failure.invalidParts(run).stream().flatMap(Check::of).toList();
+        }
+
+        private static Stream<Check> of(CheckResult part) {
+            List<CheckResult> checks = Failure.invalidChecks(part);
+            return IntStream.range(0, checks.size()).mapToObj(i -> new Check(part.checker(), i, checks.get(i)));
+        }
+
+        /** Returns the same check in another result of the checker; empty if it is not invalid there. */
+        Optional<Check> within(CheckResult other) {
+            return of(other)
+                    .filter(check -> check.index == index
+                            && check.result.verdict() == Verdict.INVALID
+                            && (check.result.equals(other)
+                                    || check.result.checker().equals(result.checker())))
+                    .map(check -> new Check(checker, index, check.result))
+                    .findFirst();
+        }
+
+        List<Failure> failures() {
+            return Failure.of(checker, result);
+        }
+
+        @Nullable Object detail(String key) {
+            return result.details().get(key);
+        }
+    }
+
+    /** Names every known bug among the failures. If a violation remains unexplained, the label describes that one. */
+    private Optional<BugLabel> label(List<Failure> failures, List<Recognizable> bugs, CheckResult result) {
+        List<Failure> violations =
+                failures.stream().filter(failure -> !failure.exceedsLimit()).toList();
+        List<Recognizable> found = violations.stream()
+                .flatMap(failure -> bugs.stream().filter(bug -> bug.id().equals(failure.bug())))
                 .distinct()
                 .toList();
-        return new Classification(
-                failures,
-                found.contains("")
-                        ? recognition.resembled(configured, result)
-                        : candidates.stream()
-                                .filter(bug -> found.indexOf(bug.id()) == 0)
-                                .findFirst()
-                                .map(bug -> confirmed(bug, found.subList(1, found.size()), run.info())));
+        if (found.isEmpty()) {
+            return resembled(bugs, result);
+        }
+        Recognizable first = found.get(0);
+        String others = found.stream().skip(1).map(Recognizable::id).collect(Collectors.joining(" and "));
+        String together = others.isEmpty() ? "" : " together with " + others;
+        Failure principal = Failure.principal(violations);
+        if (!principal.bug().isEmpty()) {
+            String reason =
+                    first.signature().describe(run.info()) + " is affected, and the bug explains every violation";
+            return Optional.of(new BugLabel(first.id(), true, reason + together, first.workaround()));
+        }
+        long total = violations.stream().mapToLong(Failure::count).sum();
+        long explained = violations.stream()
+                .filter(failure -> !failure.bug().isEmpty())
+                .mapToLong(Failure::count)
+                .sum();
+        String reason = "it explains only " + Formats.count(explained) + " of " + Formats.count(total, "violation")
+                + together + ", and no known bug explains this one: " + principal.message();
+        return Optional.of(new BugLabel(first.id(), false, reason, first.workaround()));
     }
 
-    private static BugLabel confirmed(Recognizable bug, List<String> others, RunInfo info) {
-        String reason = bug.signature().describe(info) + " is affected, and the bug explains every violation"
-                + (others.isEmpty() ? "" : " together with " + String.join(" and ", others));
-        return new BugLabel(bug.id(), true, reason, bug.workaround());
-    }
-
-    /** Returns the failures that one checker found, each attributed to the first candidate that explains it. */
-    private List<Failure> attribute(CheckResult part, List<Recognizable> candidates) {
-        List<Failure> unexplained = Failure.of(part);
+    /** Returns the failures that one check found, each attributed to the first candidate that explains it. */
+    private List<Failure> attribute(Check part, List<Recognizable> candidates) {
+        List<Failure> unexplained = part.failures();
         try {
             if (isLinearizability(part)) {
                 return explained(part, run.history(), candidates).orElseGet(() -> attributeKeys(part, candidates));
             }
-            if (!(part.details().get(Failure.COUNTS) instanceof Map)) {
+            if (!(part.detail(Failure.COUNTS) instanceof Map)) {
                 return unexplained; // the checker may have found more than it lists
             }
             List<Failure> listed = attributeEach(part, unexplained, candidates);
@@ -129,8 +180,7 @@ public final class Recognition {
                 return listed;
             }
             return withAllEvidence(part)
-                    .filter(all -> Objects.equals(
-                            all.details().get(Failure.COUNTS), part.details().get(Failure.COUNTS)))
+                    .filter(all -> Objects.equals(all.detail(Failure.COUNTS), part.detail(Failure.COUNTS)))
                     .map(all -> attributeEach(all, unexplained, candidates))
                     .orElse(listed);
         } catch (BudgetMeter.BudgetExceededException e) {
@@ -139,10 +189,10 @@ public final class Recognition {
     }
 
     /** Attributes the listed violations one by one. Those that are only counted remain unexplained. */
-    private List<Failure> attributeEach(CheckResult part, List<Failure> totals, List<Recognizable> candidates) {
+    private List<Failure> attributeEach(Check part, List<Failure> totals, List<Recognizable> candidates) {
         List<Failure> failures = new ArrayList<>();
         for (Failure total : totals) {
-            List<Violation> violations = violations(run, part)
+            List<Violation> violations = violations(run, part.result())
                     .filter(violation -> violation.evidence().title().equals(total.anomaly()))
                     .toList();
             Map<String, Failure> byBug = new LinkedHashMap<>();
@@ -161,8 +211,8 @@ public final class Recognition {
             }
             long hidden = total.count() - violations.size();
             if (hidden > 0) {
-                byBug.merge(
-                        "", new Failure(total.checker(), total.anomaly(), "", hidden, total.message()), Failure::plus);
+                String message = byBug.isEmpty() ? total.message() : total.anomaly() + " (counted, but not examined)";
+                byBug.merge("", new Failure(total.checker(), total.anomaly(), "", hidden, message), Failure::plus);
             }
             failures.addAll(byBug.values());
         }
@@ -170,20 +220,20 @@ public final class Recognition {
     }
 
     /** Attributes the linearizability violations of a history to a candidate, if one explains them all. */
-    private Optional<List<Failure>> explained(CheckResult part, History history, List<Recognizable> candidates) {
+    private Optional<List<Failure>> explained(Check part, History history, List<Recognizable> candidates) {
         return candidates.stream()
                 .filter(bug -> missingInLinearizability(bug.signature().symptom(), part, history)
                         .isEmpty())
                 .findFirst()
-                .map(bug -> Failure.of(part).stream()
+                .map(bug -> part.failures().stream()
                         .map(failure -> failure.causedBy(bug.id()))
                         .toList());
     }
 
     /** Classifies each key that is not linearizable on its own, because the checker shows only one of them. */
-    private List<Failure> attributeKeys(CheckResult part, List<Recognizable> candidates) {
-        long invalid = part.details().get("invalidKeyCount") instanceof Long count ? count : 1;
-        if (invalid == 1 || run.isExcerpt() || !(part.details().get("invalidKeys") instanceof List<?> keys)) {
+    private List<Failure> attributeKeys(Check part, List<Recognizable> candidates) {
+        long invalid = part.detail("invalidKeyCount") instanceof Long count ? count : 1;
+        if (invalid == 1 || run.isExcerpt() || !(part.detail("invalidKeys") instanceof List<?> keys)) {
             return withUnexamined(byCause(part), part, invalid - 1);
         }
         List<Failure> failures = new ArrayList<>();
@@ -193,8 +243,7 @@ public final class Recognition {
             History history = History.of(run.history().operations().stream()
                     .filter(operation -> !operation.ofClient() || Objects.equals(operation.key(), key))
                     .toList());
-            Optional<CheckResult> alone =
-                    recheck(part, history, budget).filter(result -> result.verdict() == Verdict.INVALID);
+            Optional<Check> alone = recheck(part, history, budget).flatMap(part::within);
             if (alone.isPresent()) {
                 examined++;
                 failures.addAll(explained(alone.get(), history, candidates).orElseGet(() -> byCause(alone.get())));
@@ -204,34 +253,30 @@ public final class Recognition {
     }
 
     /** Adds the keys that could not be examined as unexplained, and merges failures of the same kind. */
-    private static List<Failure> withUnexamined(List<Failure> failures, CheckResult part, long keys) {
-        Failure first = Failure.of(part).get(0);
-        Map<List<String>, Failure> merged = new LinkedHashMap<>();
-        Stream.concat(
-                        failures.stream(),
-                        Stream.of(new Failure(first.checker(), first.anomaly(), "", keys, first.message())))
-                .filter(failure -> failure.count() > 0)
-                .forEach(failure -> merged.merge(List.of(failure.anomaly(), failure.bug()), failure, Failure::plus));
-        return List.copyOf(merged.values());
+    private static List<Failure> withUnexamined(List<Failure> failures, Check part, long keys) {
+        Failure first = part.failures().get(0);
+        Failure unexamined = new Failure(first.checker(), first.anomaly(), "", keys, first.message());
+        return Failure.merge(
+                Stream.concat(failures.stream(), Stream.of(unexamined)).filter(failure -> failure.count() > 0));
     }
 
     /**
      * Appends the cause to the anomaly of a linearizability violation. They all have the same anomaly, which would make
      * a stale read and a lost write look alike.
      */
-    private List<Failure> byCause(CheckResult part) {
-        String cause = violations(run, part)
+    private List<Failure> byCause(Check part) {
+        String cause = violations(run, part.result())
                 .findFirst()
                 .flatMap(Violation::cause)
                 .map(found -> "/" + found.rule().name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .orElse("");
-        return Failure.of(part).stream()
+        return part.failures().stream()
                 .map(each -> new Failure(each.checker(), each.anomaly() + cause, "", each.count(), each.message()))
                 .toList();
     }
 
-    private static boolean isLinearizability(CheckResult part) {
-        return part.details().containsKey("model");
+    private static boolean isLinearizability(Check part) {
+        return part.result().details().containsKey("model");
     }
 
     /** Returns the bug that a run with an unexplained violation resembles, preferring one that affects its version. */
@@ -293,7 +338,7 @@ public final class Recognition {
         }
         Symptom symptom = signature.symptom();
         try {
-            return Failure.invalidParts(result).stream()
+            return Check.in(result).stream()
                     .filter(part -> !part.checker().equals(Assessment.LIMITS))
                     .map(part -> isLinearizability(part)
                             ? missingInLinearizability(symptom, part, run.history())
@@ -306,8 +351,8 @@ public final class Recognition {
         }
     }
 
-    private Optional<String> missingInEach(Symptom symptom, CheckResult part) {
-        List<Violation> violations = violations(run, part).toList();
+    private Optional<String> missingInEach(Symptom symptom, Check part) {
+        List<Violation> violations = violations(run, part.result()).toList();
         if (violations.isEmpty()) {
             return Optional.of("that bug does not explain the verdict of the " + part.checker() + " checker");
         }
@@ -326,7 +371,7 @@ public final class Recognition {
      * they can. A checker lists only the first few of each kind, so it is rerun to ensure that no other bug hides among
      * the rest.
      */
-    private Optional<String> missingInHidden(Symptom symptom, CheckResult part) {
+    private Optional<String> missingInHidden(Symptom symptom, Check part) {
         if (showsAll(part)) {
             return Optional.empty();
         }
@@ -338,19 +383,21 @@ public final class Recognition {
     }
 
     /** Runs a checker again, once, so that it lists up to {@link #MAX_VIOLATIONS} violations of each anomaly. */
-    private Optional<CheckResult> withAllEvidence(CheckResult part) {
+    private Optional<Check> withAllEvidence(Check part) {
         Budget limits = budget.withEvidence(MAX_VIOLATIONS);
-        return rechecked.computeIfAbsent(
-                part.checker(),
-                name -> run.isExcerpt() ? recheckArchive(part, limits) : recheck(part, run.history(), limits));
+        return rechecked
+                .computeIfAbsent(
+                        part.checker(),
+                        name -> run.isExcerpt() ? recheckArchive(part, limits) : recheck(part, run.history(), limits))
+                .flatMap(part::within);
     }
 
-    private static boolean showsAll(CheckResult part) {
-        return part.details().get(Failure.COUNTS) instanceof Map<?, ?> counts
+    private static boolean showsAll(Check part) {
+        return part.detail(Failure.COUNTS) instanceof Map<?, ?> counts
                 && counts.values().stream()
                                 .mapToLong(count -> count instanceof Long number ? number : 0)
                                 .sum()
-                        == part.evidence().size();
+                        == part.result().evidence().size();
     }
 
     /**
@@ -358,7 +405,7 @@ public final class Recognition {
      * the first violation, and a later one could have another cause, so the history is rechecked without the reads that
      * the bug can make stale.
      */
-    private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part, History history) {
+    private Optional<String> missingInLinearizability(Symptom symptom, Check part, History history) {
         Optional<String> missing = symptom.allowsAnyRead() ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {
             return missing;
@@ -390,14 +437,14 @@ public final class Recognition {
                 : Optional.of("the history could not be verified as linearizable after removing the affected reads");
     }
 
-    private Optional<CheckResult> recheck(CheckResult part, History history, Budget limits) {
+    private Optional<CheckResult> recheck(Check part, History history, Budget limits) {
         return checkerOf(part).map(checker -> checker.check(history, limits));
     }
 
     /**
      * Checks the whole history again without loading it. Returns empty if the checker or the archive cannot do that.
      */
-    private Optional<CheckResult> recheckArchive(CheckResult part, Budget limits) {
+    private Optional<CheckResult> recheckArchive(Check part, Budget limits) {
         if (!(checkerOf(part).orElse(null) instanceof IncrementalChecker checker)) {
             return Optional.empty();
         }
@@ -412,7 +459,7 @@ public final class Recognition {
         return next.get() == run.activity().size() ? Optional.of(check.finish()) : Optional.empty();
     }
 
-    private Optional<Checker> checkerOf(CheckResult part) {
+    private Optional<Checker> checkerOf(Check part) {
         return checkers.stream()
                 .filter(checker -> checker.name().equals(part.checker()))
                 .findFirst();

@@ -1,11 +1,13 @@
 package io.schism.harness.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -22,6 +24,7 @@ import io.schism.harness.recognition.Classification;
 import io.schism.harness.recognition.Recognition;
 import io.schism.nemesis.target.Link;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -30,6 +33,7 @@ import io.schism.results.RunRecord;
 import io.schism.results.campaign.Baseline;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
+import io.schism.workloads.discovery.DiscoveryWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,10 +166,7 @@ class RecognitionTest {
 
     @Test
     void examinesTheViolationsThatTheReportOnlyCounts() {
-        fault("pause", "");
-        for (int i = 0; i < 12; i++) {
-            expiredLease("k" + i, 10 + i * 0.1, 2, 22.5 + i * 0.1);
-        }
+        pauseAndExpireMoreLeasesThanAReportLists();
         assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
 
         expiredLease("long after the pause", 12, 2, 50);
@@ -175,10 +176,7 @@ class RecognitionTest {
 
     @Test
     void keepsAnUnexplainedViolationApartFromAKnownBugWithTheSameAnomaly() {
-        fault("pause", "");
-        for (int i = 0; i < 12; i++) {
-            expiredLease("k" + i, 10 + i * 0.1, 2, 22.5 + i * 0.1);
-        }
+        pauseAndExpireMoreLeasesThanAReportLists();
         assertThat(failures("etcd", ETCD)).containsExactly("12 expired-early etcd-leases-after-pause");
 
         expiredLease("long after the pause", 12, 2, 50);
@@ -189,7 +187,7 @@ class RecognitionTest {
 
     @Test
     void keepsALostWriteApartFromAKnownLeaseBug() {
-        confirmsEarlyExpiryFoundByReplayChecker();
+        pauseAndExpireALeaseOfTheStore();
         call(null, 0, 23, "put", Map.of("key", "b", "value", "y"), Map.of("at", 4L));
         call(null, 0, 24, "put", Map.of("key", "b", "value", "z"), Map.of("at", 4L));
         List<Object> events = List.of(List.of("b", 4L, "z", 1L, 4L));
@@ -204,11 +202,69 @@ class RecognitionTest {
         expiredLease("a", 10, 2, 22.5);
         renewRevokedLease();
 
-        assertThat(classify("etcd", ETCD).label().orElseThrow().confirmed()).isTrue();
+        assertThat(classify("etcd", ETCD).label().orElseThrow().describe())
+                .startsWith("Known bug")
+                .contains("etcd-leases-after-pause", "etcd-renewed-after-revocation");
         assertThat(failures("etcd", ETCD))
                 .containsExactlyInAnyOrder(
                         "1 expired-early etcd-leases-after-pause",
                         "1 renewed-after-revocation etcd-renewed-after-revocation");
+    }
+
+    @Test
+    void namesEveryKnownBugAndQuotesTheViolationThatNoneExplains() {
+        fault("pause", "");
+        expiredLease("a", 10, 2, 22.5);
+        renewRevokedLease();
+        expiredLease("stranger", 12, 2, 50);
+
+        assertThat(classify("etcd", ETCD).label().orElseThrow().describe())
+                .startsWith("Resembles")
+                .contains("etcd-leases-after-pause", "etcd-renewed-after-revocation", "only 2 of 3 violations")
+                .contains("stranger", "Treat it as a new failure");
+    }
+
+    @Test
+    void attributesEachCheckOfACompositeChecker() {
+        fault("pause", "");
+        for (int i = 0; i < 12; i++) {
+            call("k" + i, 0, 10 + i * 0.1, "grant", Map.of("ttl", 2_000L), Map.of("ttl", 2_000L));
+            call("k" + i, 0, 22.05, "keep-alive", null, null);
+        }
+        call(null, 1, 22.5, "discover", null, Map.of("instances", List.of()));
+        checker = new DiscoveryWorkload().checkers(CheckerOptions.ofDefaults()).get(0);
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
+        assertThat(classify("etcd", ETCD).failures())
+                .extracting(Failure::name, Failure::count)
+                .containsExactly(tuple("discovery: expired-early", 12L));
+
+        call(null, 1, 40, "discover", null, Map.of("instances", List.of("never registered")));
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
+        assertThat(failures("etcd", ETCD)).contains("12 expired-early etcd-leases-after-pause", "1 ghost");
+    }
+
+    @Test
+    void doesNotHideAnInvalidCheckWithoutEvidenceBehindAKnownBug() {
+        fault("pause", "");
+        expiredLease("a", 10, 2, 22.5);
+        Checker leases = checker;
+        checker = new Checker() {
+            @Override
+            public String name() {
+                return "composite";
+            }
+
+            @Override
+            public CheckResult check(History history, Budget budget) {
+                CheckResult silent = CheckResult.of("silent", Verdict.INVALID, "something else", Map.of());
+                return CheckResult.compose(name(), List.of(leases.check(history, budget), silent));
+            }
+        };
+
+        assertThat(failures("etcd", ETCD)).containsExactly("1 expired-early etcd-leases-after-pause", "1");
+        assertThat(classify("etcd", ETCD).label().orElseThrow().describe()).contains("Resembles", "something else");
     }
 
     @Test
@@ -243,6 +299,12 @@ class RecognitionTest {
 
     @Test
     void confirmsEarlyExpiryFoundByReplayChecker() {
+        pauseAndExpireALeaseOfTheStore();
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
+    }
+
+    private void pauseAndExpireALeaseOfTheStore() {
         checker = new Replay();
         fault("pause", "");
         Map<String, Object> lease = Map.of("at", 1L, "lease", 7L, "seconds", 2L);
@@ -251,8 +313,6 @@ class RecognitionTest {
         call(null, 0, 22, "renew", Map.of("lease", 7L), lease);
         List<Object> events = List.of(List.of("a", 2L, "x", 1L, 2L, 7L), List.of("a", 3L));
         call(null, 1, 22.5, "changes", Map.of("from", 1L), Map.of("at", 3L, "changes", events));
-
-        assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
     }
 
     @ParameterizedTest
@@ -370,6 +430,13 @@ class RecognitionTest {
                 "changes",
                 Map.of("key", "a", "from", from, "previous", true),
                 Map.of("at", from + events.size() - 1, "changes", events, "previous", previous));
+    }
+
+    private void pauseAndExpireMoreLeasesThanAReportLists() {
+        fault("pause", "");
+        for (int i = 0; i < 12; i++) {
+            expiredLease("k" + i, 10 + i * 0.1, 2, 22.5 + i * 0.1);
+        }
     }
 
     private void expiredLease(String key, double grantSecond, long ttlSeconds, double expirySecond) {
