@@ -11,6 +11,15 @@ final class Interner {
     private static final int MAX_LENGTH = 64;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
+    /** The numbers that most keys and values are. All interners share them, so that equal ones are identical. */
+    private static final Long[] SMALL = new Long[1 << 13];
+
+    static {
+        for (int i = 0; i < SMALL.length; i++) {
+            SMALL[i] = (long) i;
+        }
+    }
+
     private final @Nullable String[] strings;
     private final @Nullable Long[] integers;
 
@@ -31,7 +40,7 @@ final class Interner {
 
     /** Creates an interner for one of the several blocks of a file that are parsed at the same time. */
     static Interner ofBlock() {
-        return new Interner(1 << 11, 1 << 13);
+        return new Interner(1 << 11, 1 << 11);
     }
 
     /** Returns the string of some ASCII bytes, given its {@link String#hashCode}. */
@@ -85,6 +94,10 @@ final class Interner {
     }
 
     Long integer(long value) {
+        return value >= 0 && value < SMALL.length ? SMALL[(int) value] : large(value);
+    }
+
+    private Long large(long value) {
         int slot = (int) ((value * GOLDEN_RATIO) >>> 48) & (integers.length - 1);
         Long cachedValue = integers[slot];
         if (cachedValue != null && cachedValue == value) {

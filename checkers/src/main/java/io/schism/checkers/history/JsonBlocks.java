@@ -212,8 +212,8 @@ final class JsonBlocks implements AutoCloseable {
         }
 
         void ensureCapacity(int count) {
-            if (bytes.length <= count) {
-                bytes = Arrays.copyOf(bytes, count + 1);
+            if (bytes.length <= count + PlainLineScanner.PADDING) {
+                bytes = Arrays.copyOf(bytes, count + 1 + PlainLineScanner.PADDING);
             }
         }
 

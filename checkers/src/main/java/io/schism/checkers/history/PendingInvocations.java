@@ -11,9 +11,19 @@ import org.jspecify.annotations.Nullable;
 public final class PendingInvocations {
     private static final int SLOTS = 256;
 
+    /**
+     * An invocation that has not completed.
+     *
+     * @param position the number of operations that had been consumed with this one
+     */
+    public record Pending(Operation invocation, long position) {}
+
     // Concurrent processes have nearby numbers, so nearly all invocations get a slot and need no boxing or hashing.
     private final @Nullable Operation[] slots = new @Nullable Operation[SLOTS];
-    private final Map<Integer, Operation> overflow = new HashMap<>();
+    private final long[] positions = new long[SLOTS];
+    private final Map<Integer, Pending> overflow = new HashMap<>();
+    private long position;
+    private long pairedPosition;
 
     /**
      * Consumes a client operation of a well-formed history. Returns the operation itself if it is an invocation, and
@@ -23,38 +33,65 @@ public final class PendingInvocations {
      */
     public Operation pair(Operation operation) {
         int slot = operation.process() & (SLOTS - 1);
-        Operation occupant = slots[slot];
-        Operation pending;
-        if (occupant != null && occupant.process() == operation.process()) {
-            pending = occupant;
-            slots[slot] = null;
-        } else {
-            pending = overflow.isEmpty() ? null : overflow.remove(operation.process());
-        }
+        Operation pending = remove(operation.process(), slot);
         if ((pending == null) != (operation.type() == Operation.Type.INVOKE)) {
             throw new MalformedHistoryException("operation " + operation.index() + ": process " + operation.process()
                     + " must alternate between invocations and completions");
         }
+        position++;
         if (pending != null) {
             return pending;
         }
-        if (occupant == null) {
+        pairedPosition = position;
+        if (slots[slot] == null) {
             slots[slot] = operation;
+            positions[slot] = position;
         } else {
-            overflow.put(operation.process(), operation);
+            overflow.put(operation.process(), new Pending(operation, position));
         }
         return operation;
     }
 
-    /** Returns the invocations that have not completed, by index. */
-    public List<Operation> remaining() {
-        List<Operation> remaining = new ArrayList<>(overflow.values());
-        for (Operation invocation : slots) {
+    private @Nullable Operation remove(int process, int slot) {
+        Operation occupant = slots[slot];
+        if (occupant != null && occupant.process() == process) {
+            slots[slot] = null;
+            pairedPosition = positions[slot];
+            return occupant;
+        }
+        Pending pending = overflow.isEmpty() ? null : overflow.remove(process);
+        if (pending == null) {
+            return null;
+        }
+        pairedPosition = pending.position;
+        return pending.invocation;
+    }
+
+    /** Returns the position of the latest operation: the number of operations consumed so far. */
+    public long position() {
+        return position;
+    }
+
+    /** Returns the position of the invocation that {@link #pair} returned last. */
+    public long pairedPosition() {
+        return pairedPosition;
+    }
+
+    /** Returns the invocations that have not completed, by position. */
+    public List<Pending> pending() {
+        List<Pending> pending = new ArrayList<>(overflow.values());
+        for (int slot = 0; slot < SLOTS; slot++) {
+            Operation invocation = slots[slot];
             if (invocation != null) {
-                remaining.add(invocation);
+                pending.add(new Pending(invocation, positions[slot]));
             }
         }
-        remaining.sort(Comparator.comparingLong(Operation::index));
-        return remaining;
+        pending.sort(Comparator.comparingLong(Pending::position));
+        return pending;
+    }
+
+    /** Returns the invocations that have not completed, in the order in which they were consumed. */
+    public List<Operation> remaining() {
+        return pending().stream().map(Pending::invocation).toList();
     }
 }

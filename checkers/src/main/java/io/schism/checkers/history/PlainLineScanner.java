@@ -1,5 +1,8 @@
 package io.schism.checkers.history;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * define the format and report its errors. Not thread-safe.
  */
 final class PlainLineScanner {
+    /** The number of bytes that the scanner may read past the byte that stops it. */
+    static final int PADDING = 2 * Long.BYTES;
+
     private static final int MAX_DIGITS = 18;
     private static final int MAX_DEPTH = 32;
     private static final int MAX_STRING_LENGTH = 1 << 15;
@@ -34,13 +40,27 @@ final class PlainLineScanner {
     private static final int UNKNOWN = 11;
     private static final int REQUIRED = 1 << PROCESS | 1 << TYPE | 1 << F;
 
-    private static final byte[][] NAMES =
-            quoted("index", "time", "process", "type", "f", "key", "value", "error", "errorKind", "node", "final?");
-    private static final byte[][] TYPE_NAMES = quoted("invoke", "ok", "fail", "info");
+    private static final Token[] NAMES = Token.all(
+            "\"",
+            "\":",
+            "index",
+            "time",
+            "process",
+            "type",
+            "f",
+            "key",
+            "value",
+            "error",
+            "errorKind",
+            "node",
+            "final?");
+    private static final Token[] TYPE_NAMES = Token.all("\"", "\"", "invoke", "ok", "fail", "info");
     private static final Operation.Type[] TYPES = Operation.Type.values();
-    private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
+    private static final Token NULL = new Token("null");
+    private static final Token TRUE = new Token("true");
+    private static final Token FALSE = new Token("false");
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final Interner interner;
 
@@ -55,14 +75,6 @@ final class PlainLineScanner {
         this.interner = interner;
     }
 
-    private static byte[][] quoted(String... texts) {
-        byte[][] quoted = new byte[texts.length][];
-        for (int i = 0; i < texts.length; i++) {
-            quoted[i] = "\"".concat(texts[i]).concat("\"").getBytes(StandardCharsets.US_ASCII);
-        }
-        return quoted;
-    }
-
     /** Returns the offset after the operation that {@link #scan} returned. */
     int end() {
         return at;
@@ -71,7 +83,8 @@ final class PlainLineScanner {
     /**
      * Parses the object whose opening brace is at the offset. Returns null if it is not plain.
      *
-     * @param input the bytes, which must have a newline or a zero byte after the offset to stop the scanner
+     * @param input the bytes, which must have a newline or a zero byte after the offset to stop the scanner, followed
+     *     by {@link #PADDING} bytes of any value
      * @param defaultIndex the index to use if the object has none
      */
     @Nullable Operation scan(byte[] input, int offset, long defaultIndex) {
@@ -131,36 +144,43 @@ final class PlainLineScanner {
         skipSpaces();
         int field = following[previous];
         if (field == UNKNOWN || !skip(NAMES[field])) {
-            field = oneOf(NAMES);
+            field = unexpectedField();
             following[previous] = field;
-            if (field == UNKNOWN) {
-                string();
-            }
         }
-        colon();
+        skipSpaces();
         return field;
     }
 
-    /** Skips the text that comes next and returns its index, or returns the number of texts if none comes next. */
-    private int oneOf(byte[][] texts) {
+    private int unexpectedField() {
+        int field = oneOf(NAMES);
+        if (field == UNKNOWN) {
+            string();
+            colon();
+        }
+        return field;
+    }
+
+    /** Skips the token that comes next and returns its index, or returns the number of tokens if none comes next. */
+    private int oneOf(Token[] tokens) {
         int found = 0;
-        while (found < texts.length && !skip(texts[found])) {
+        while (found < tokens.length && !skip(tokens[found])) {
             found++;
         }
         return found;
     }
 
-    /** Skips the text if it comes next. */
-    private boolean skip(byte[] text) {
-        byte[] input = bytes;
-        int start = at;
-        for (int i = 0; i < text.length; i++) {
-            if (input[start + i] != text[i]) {
-                return false;
-            }
+    /** Skips the token if it comes next. */
+    private boolean skip(Token token) {
+        if ((word(at) & token.lowMask) != token.low
+                || (token.highMask != 0 && (word(at + Long.BYTES) & token.highMask) != token.high)) {
+            return false;
         }
-        at = start + text.length;
+        at += token.length;
         return true;
+    }
+
+    private long word(int offset) {
+        return (long) WORDS.get(bytes, offset);
     }
 
     private void skipSpaces() {
@@ -281,5 +301,35 @@ final class PlainLineScanner {
             declined |= map.size() == size;
         } while (hasMore('}'));
         return Collections.unmodifiableMap(map);
+    }
+
+    /** An ASCII text of at most 16 characters, as two little-endian words that are compared without a loop. */
+    private static final class Token {
+        final int length;
+        final long low;
+        final long lowMask;
+        final long high;
+        final long highMask;
+
+        Token(String text) {
+            long[] words = new long[2];
+            long[] masks = new long[2];
+            for (int i = 0; i < text.length(); i++) {
+                int shift = i % Long.BYTES * Byte.SIZE;
+                words[i / Long.BYTES] |= (long) text.charAt(i) << shift;
+                masks[i / Long.BYTES] |= 0xFFL << shift;
+            }
+            length = text.length();
+            low = words[0];
+            lowMask = masks[0];
+            high = words[1];
+            highMask = masks[1];
+        }
+
+        static Token[] all(String prefix, String suffix, String... texts) {
+            return Arrays.stream(texts)
+                    .map(text -> new Token(prefix + text + suffix))
+                    .toArray(Token[]::new);
+        }
     }
 }

@@ -115,6 +115,8 @@ final class KeyCheck {
     private boolean greedy;
     private boolean reported;
     private int probedSize;
+    private int lastBatched = CallBatch.NONE;
+    private int batched;
 
     KeyCheck(@Nullable Object key) {
         this.key = key;
@@ -127,9 +129,25 @@ final class KeyCheck {
         lastIndex = Math.max(lastIndex, Math.max(invocation.index(), last.index()));
     }
 
-    /** Adds a call whose outcome is known. */
-    void add(Call call) {
+    /** Adds a {@link Call} whose outcome is known to the batch, where it waits for {@link #take}. */
+    void add(CallBatch batch, Action action, long invoked, long returned, long index) {
+        lastBatched = batch.add(lastBatched, action, invoked, returned, index);
+        batched++;
         calls++;
+    }
+
+    /** Moves the key's calls from the batch to the buffer. Must be called before the batch is cleared. */
+    void take(CallBatch batch) {
+        int last = lastBatched;
+        int length = batched;
+        lastBatched = CallBatch.NONE;
+        batched = 0;
+        for (Call call : batch.list(last, length)) {
+            buffer(call, length);
+        }
+    }
+
+    private void buffer(Call call, int expectedSize) {
         Family own = Family.of(call.action());
         if (status == Status.WINDOWED && (own == Family.COLLECTION || (family != null && family != own))) {
             stopWindows();
@@ -139,7 +157,7 @@ final class KeyCheck {
             return;
         }
         if (buffer == null) {
-            buffer = new ArrayList<>();
+            buffer = new ArrayList<>(expectedSize);
         }
         int slot = buffer.size();
         while (slot > 0 && buffer.get(slot - 1).invoked() > call.invoked()) {

@@ -10,6 +10,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
+import io.schism.checkers.history.PendingInvocations.Pending;
 import io.schism.checkers.linear.Frontier.Call;
 import io.schism.checkers.linear.HistoryCheck.KeyResult;
 import io.schism.checkers.linear.KeyCheck.Status;
@@ -46,9 +48,6 @@ final class LinearizabilityCheck implements IncrementalCheck {
         static final Sizes DEFAULT = new Sizes(1 << 17, 1 << 11);
     }
 
-    /** An invocation whose outcome is not known yet. */
-    private record Open(Operation invocation, long position) {}
-
     private final String checker;
     private final Model model;
     private final NullRead nullRead;
@@ -57,11 +56,11 @@ final class LinearizabilityCheck implements IncrementalCheck {
     private final int batchCalls;
     private final KeyCheck.Shared shared;
 
-    private final Map<Integer, Open> open = new HashMap<>();
+    private final PendingInvocations open = new PendingInvocations();
+    private final CallBatch batch = new CallBatch();
     private final Map<@Nullable Object, KeyCheck> keys = new HashMap<>();
     private final List<KeyCheck> queue = new ArrayList<>();
     private final List<KeyCheck> unreported = new ArrayList<>();
-    private long position;
     private int batched;
     private boolean succeeded;
     private boolean violated;
@@ -89,25 +88,29 @@ final class LinearizabilityCheck implements IncrementalCheck {
         if (!operation.ofClient()) {
             return;
         }
-        position++;
+        Operation invocation = open.pair(operation);
         if (operation.type() == Operation.Type.INVOKE) {
-            open.put(operation.process(), new Open(operation, position));
             return;
         }
-        add(Objects.requireNonNull(open.remove(operation.process()), "invocation"), operation);
+        add(invocation, open.pairedPosition(), operation);
         if (++batched >= batchCalls) {
             advance(false);
         }
     }
 
-    /** Adds a call. {@code last} is its completion, or the invocation itself if it never completed. */
-    private void add(Open call, Operation last) {
-        KeyCheck key = keys.get(call.invocation.key());
+    /**
+     * Adds a call.
+     *
+     * @param invoked the position of the invocation
+     * @param last the completion, or the invocation itself if it never completed
+     */
+    private void add(Operation invocation, long invoked, Operation last) {
+        KeyCheck key = keys.get(invocation.key());
         if (key == null) {
-            key = new KeyCheck(call.invocation.key());
+            key = new KeyCheck(invocation.key());
             keys.put(key.key, key);
         }
-        key.count(call.invocation, last);
+        key.count(invocation, last);
         if (!key.queued) {
             key.queued = true;
             queue.add(key);
@@ -117,14 +120,14 @@ final class LinearizabilityCheck implements IncrementalCheck {
         }
         boolean ok = last.type() == Operation.Type.OK;
         succeeded |= ok;
-        key.first = Math.min(key.first, call.position);
+        key.first = Math.min(key.first, invoked);
         try {
-            Action action = Calls.toAction(call.invocation, ok ? last : null, model, nullRead);
+            Action action = Calls.toAction(invocation, ok ? last : null, model, nullRead);
             if (action != null) {
-                key.add(new Call(action, call.position, ok ? position : Call.NEVER, last.index()));
+                key.add(batch, action, invoked, ok ? open.position() : Call.NEVER, last.index());
             }
         } catch (RuntimeException | StackOverflowError e) {
-            key.undecided(call.position, describe(e));
+            key.undecided(invoked, describe(e));
         }
     }
 
@@ -140,19 +143,20 @@ final class LinearizabilityCheck implements IncrementalCheck {
 
     /** Advances every key that has new calls, up to its oldest open invocation. */
     private void advance(boolean probe) {
-        Map<@Nullable Object, List<Open>> openByKey = new HashMap<>();
-        open.values()
+        Map<@Nullable Object, List<Pending>> openByKey = new HashMap<>();
+        open.pending()
                 .forEach(call -> openByKey
-                        .computeIfAbsent(call.invocation.key(), key -> new ArrayList<>())
+                        .computeIfAbsent(call.invocation().key(), key -> new ArrayList<>())
                         .add(call));
         // Some keys are much faster to check as a whole, so half of the time is left for that.
         BudgetMeter windows =
                 BudgetMeter.start(budget.withTime(budget.time().dividedBy(2).plusNanos(1)), spent);
         forEach(queue, (key, meter) -> {
-            List<Open> calls = openByKey.getOrDefault(key.key, List.of());
+            key.take(batch);
+            List<Pending> calls = openByKey.getOrDefault(key.key, List.of());
             long cut = Call.NEVER;
-            for (Open call : calls) {
-                cut = Math.min(cut, call.position);
+            for (Pending call : calls) {
+                cut = Math.min(cut, call.position());
             }
             key.advance(cut, shared, windows);
             if (probe && key.is(Status.BUFFERED)) {
@@ -166,16 +170,17 @@ final class LinearizabilityCheck implements IncrementalCheck {
             }
         }
         queue.clear();
+        batch.clear();
         batched = 0;
     }
 
-    private void probe(KeyCheck key, List<Open> calls, BudgetMeter meter) {
+    private void probe(KeyCheck key, List<Pending> calls, BudgetMeter meter) {
         List<Call> indeterminate = new ArrayList<>();
-        for (Open call : calls) {
+        for (Pending call : calls) {
             try {
-                Action action = Calls.toAction(call.invocation, null, model, nullRead);
+                Action action = Calls.toAction(call.invocation(), null, model, nullRead);
                 if (action != null) {
-                    indeterminate.add(new Call(action, call.position, Call.NEVER, -1));
+                    indeterminate.add(new Call(action, call.position(), Call.NEVER, -1));
                 }
             } catch (NotInModelException e) {
                 return; // The call may still fail, and then the model need not support it.
@@ -208,12 +213,16 @@ final class LinearizabilityCheck implements IncrementalCheck {
 
     @Override
     public CheckResult finish() {
-        open.values().forEach(call -> add(call, call.invocation));
+        open.pending().forEach(call -> add(call.invocation(), call.position(), call.invocation()));
         List<KeyCheck> all = new ArrayList<>(keys.values());
         all.removeIf(key -> key.first == Call.NEVER);
         // Start with the largest keys, so that no thread is still working on one after the others have finished.
         all.sort(Comparator.comparingLong(key -> -key.calls));
-        forEach(all, (key, meter) -> key.conclude(shared, meter));
+        forEach(all, (key, meter) -> {
+            key.take(batch);
+            key.conclude(shared, meter);
+        });
+        batch.clear();
         all.sort(Comparator.comparingLong(key -> key.first));
         checkDeferred(having(Status.DEFERRED, all));
         return merge(all);

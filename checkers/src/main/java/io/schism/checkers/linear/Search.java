@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *       covers the result.
  *   <li><b>Lookahead.</b> With appends, an order that an upcoming read rules out is dropped immediately
  *       ({@link AppendLookahead}).
+ *   <li><b>Sequential calls.</b> A call that overlaps no other is applied directly.
  * </ol>
  *
  * <p>Every optimization preserves two invariants. If the history is linearizable, some configuration in the set can be
@@ -85,6 +86,7 @@ final class Search {
     private final long[] base;
     private final long[] scratch;
     private long explored;
+    private int appliedAlone;
     private boolean limited;
 
     private Search(Calls calls, List<Frontier.Configuration> start, boolean greedy, BudgetMeter meter) {
@@ -177,10 +179,14 @@ final class Search {
 
     /** Processes the completions up to and including the given history index. Call once. */
     SearchResult runUntil(int end) {
-        for (int event : events) {
-            int call = event >> 1;
-            if ((event & 1) == 0) {
-                invoke(call);
+        for (int i = 0; i < events.length; i++) {
+            int call = events[i] >> 1;
+            if ((events[i] & 1) == 0) {
+                if (i + 1 < events.length && events[i + 1] == events[i] + 1 && applyAlone(call, end)) {
+                    i++;
+                } else {
+                    invoke(call);
+                }
                 continue;
             }
             if (calls.returned(call) > end) {
@@ -198,6 +204,34 @@ final class Search {
             }
         }
         return SearchResult.valid(explored);
+    }
+
+    /**
+     * Applies a call during which no other event occurs, if it needs no search: nothing else is pending, and it takes
+     * the only configuration to exactly one state. Returns whether it did.
+     */
+    private boolean applyAlone(int call, int end) {
+        if (pendingCount + pendingReadCount + indeterminateActionCount > 0
+                || current.size() != 1
+                || lookahead != null
+                || calls.returned(call) > end) {
+            return false;
+        }
+        long[] words = current.words();
+        for (int i = layout.changes; i < layout.words; i++) {
+            if (words[i] != 0) {
+                return false; // In a resumed search, the call may have been applied already.
+            }
+        }
+        int state = transitions.next((int) words[0], calls.action(call));
+        if (state < 0) {
+            return false;
+        }
+        words[0] = state;
+        if ((++appliedAlone & 63) == 0) {
+            meter.checkTime();
+        }
+        return true;
     }
 
     private void invoke(int call) {

@@ -69,7 +69,8 @@ class PlainLineScannerTest {
             }
             int length = random.nextInt(20) == 0 ? 1 + random.nextInt(line.length) : line.length;
 
-            Operation scanned = scanner.scan(Arrays.copyOf(Arrays.copyOf(line, length), length + 1), 0, 42);
+            Operation scanned = scanner.scan(
+                    Arrays.copyOf(Arrays.copyOf(line, length), length + 1 + PlainLineScanner.PADDING), 0, 42);
 
             if (scanned != null) {
                 accepted++;
