@@ -398,6 +398,8 @@
           <configuration>
             <compilerArgs>
               <arg>-parameters</arg>
+              <!-- By default, each string concatenation generates classes when it first runs, which slows every start. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
             <showWarnings>true</showWarnings>
           </configuration>

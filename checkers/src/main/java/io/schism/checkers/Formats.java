@@ -1,5 +1,7 @@
 package io.schism.checkers;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +16,24 @@ public final class Formats {
 
     /** Formats a number with thousands separators: {@code 6,214}. */
     public static String count(long number) {
-        return String.format(Locale.ROOT, "%,d", number);
+        // String.format would load locale data, which is a noticeable part of checking a short history.
+        StringBuilder digits = new StringBuilder(Long.toString(number));
+        for (int at = digits.length() - 3; at > (number < 0 ? 1 : 0); at -= 3) {
+            digits.insert(at, ',');
+        }
+        return digits.toString();
     }
 
     /** Formats a count and its noun, adding "s" for the plural: {@code 1 fault}, {@code 6,214 operations}. */
     public static String count(long number, String noun) {
         return count(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Formats a finite number with a fixed number of decimals, rounding half up: {@code 2.30}. */
+    public static String decimal(double number, int decimals) {
+        return BigDecimal.valueOf(number)
+                .setScale(decimals, RoundingMode.HALF_UP)
+                .toPlainString();
     }
 
     /** Formats a duration with up to three significant digits: {@code 340 µs}, {@code 2.31 s}, {@code 4 min 7 s}. */

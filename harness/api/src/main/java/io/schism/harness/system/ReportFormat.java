@@ -24,7 +24,7 @@ public interface ReportFormat {
 
     /**
      * Returns the report in a file or directory, or empty if the path has another format. Called for every path that
-     * is not a run directory, so it must read little.
+     * is not a run directory, a {@code .jsonl} file or an {@code .edn} file, so it must read little.
      *
      * @throws IllegalArgumentException if the path has this format but cannot be checked; the message is one line with
      *     a hint

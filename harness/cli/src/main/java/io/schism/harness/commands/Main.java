@@ -86,6 +86,10 @@ public final class Main implements Runnable, Subcommand.Root {
 
     public static void main(String[] arguments) {
         Thread.setDefaultUncaughtExceptionHandler(Main::unhandled);
+        // Otherwise picocli loads converters that no option needs, and searches every jar for Groovy and Jansi.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
 
         int exit = ExitCode.HARNESS.number();
         try {

@@ -19,22 +19,39 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registry of the plug-ins that one class loader provides: systems, environments, faults and any other service
- * listed in {@code META-INF/services}. Immutable. The command line creates one registry and passes it to everything
+ * listed in {@code META-INF/services}. Thread-safe. The command line creates one registry and passes it to everything
  * that looks up a plug-in by name.
  */
 public final class Plugins {
+    private static final Plugins INSTALLED = new Plugins(Plugins.class.getClassLoader(), List.of());
+
     private final ClassLoader loader;
-    private final List<DatabaseProvider> systems;
-    private final List<DatabaseProvider> userSystems;
-    private final List<FaultProvider> faultProviders;
+    private final List<DatabaseProvider> unlisted;
+    private @Nullable Providers providers;
+
+    private record Providers(
+            List<DatabaseProvider> systems, List<DatabaseProvider> userSystems, List<FaultProvider> faults) {}
 
     private Plugins(ClassLoader loader, List<DatabaseProvider> unlisted) {
         this.loader = loader;
+        this.unlisted = List.copyOf(unlisted);
+    }
+
+    /** Loads the providers on first use. That opens every jar, which a command such as {@code check} rarely needs. */
+    private synchronized Providers providers() {
+        if (providers == null) {
+            providers = loadProviders();
+        }
+        return providers;
+    }
+
+    private Providers loadProviders() {
         List<DatabaseProvider> listed = services(DatabaseProvider.class);
-        this.userSystems = Stream.concat(
+        List<DatabaseProvider> userSystems = Stream.concat(
                         unlisted.stream().filter(system -> listed.stream().noneMatch(system.getClass()::isInstance)),
                         listed.stream().filter(Plugins::isFromUser))
                 .toList();
@@ -44,8 +61,8 @@ public final class Plugins {
                 .sorted(Comparator.comparing((DatabaseProvider system) ->
                                 !TestDefaults.of(system).isDefaultSystem())
                         .thenComparing(DatabaseProvider::name));
-        this.systems = Stream.concat(installed, userSystems.stream()).toList();
-        this.faultProviders = services(FaultProvider.class);
+        List<DatabaseProvider> systems =
+                Stream.concat(installed, userSystems.stream()).toList();
         Set<String> names = new HashSet<>();
         for (DatabaseProvider system : systems) {
             if (!names.add(system.name())) {
@@ -53,11 +70,12 @@ public final class Plugins {
                         "two systems have the name " + system.name() + "; rename your class or override name()");
             }
         }
+        return new Providers(systems, userSystems, services(FaultProvider.class));
     }
 
     /** Returns the plug-ins on Schism's own class path. */
     public static Plugins installed() {
-        return Installed.PLUGINS;
+        return INSTALLED;
     }
 
     /**
@@ -68,7 +86,9 @@ public final class Plugins {
      * @throws java.util.ServiceConfigurationError if a listed class cannot be instantiated
      */
     public static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted) {
-        return new Plugins(loader, unlisted);
+        Plugins plugins = new Plugins(loader, unlisted);
+        plugins.providers();
+        return plugins;
     }
 
     /** Returns the class loader that provides the plug-ins and their resources. */
@@ -89,7 +109,7 @@ public final class Plugins {
      * @throws IllegalArgumentException if two faults have the same name
      */
     public FaultCatalog faults() {
-        return FaultCatalog.standardWith(faultProviders);
+        return FaultCatalog.standardWith(providers().faults);
     }
 
     /** Returns the environments, ordered by {@link Placement} and name. The first one is the default. */
@@ -157,17 +177,17 @@ public final class Plugins {
 
     /** Returns all systems: the default, the other installed ones by name, and then the {@link #userSystems}. */
     public List<DatabaseProvider> systems() {
-        return systems;
+        return providers().systems;
     }
 
     /** Returns the systems that are not on Schism's own class path, such as those of {@code --plugin}. */
     public List<DatabaseProvider> userSystems() {
-        return userSystems;
+        return providers().userSystems;
     }
 
     /** Returns the names of the {@link #systems}, without aliases. */
     public List<String> systemNames() {
-        return systems.stream().map(DatabaseProvider::name).toList();
+        return systems().stream().map(DatabaseProvider::name).toList();
     }
 
     /**
@@ -176,14 +196,14 @@ public final class Plugins {
      * @throws IllegalArgumentException if there is no system
      */
     public DatabaseProvider defaultSystem() {
-        return systems.stream().findFirst().orElseThrow(Plugins::noSystem);
+        return systems().stream().findFirst().orElseThrow(Plugins::noSystem);
     }
 
     /** Returns the system with the given name or, failing that, alias. */
     public Optional<DatabaseProvider> findSystem(String name) {
         return Stream.concat(
-                        systems.stream().filter(system -> system.name().equals(name)),
-                        systems.stream().filter(system -> system.aliases().contains(name)))
+                        systems().stream().filter(system -> system.name().equals(name)),
+                        systems().stream().filter(system -> system.aliases().contains(name)))
                 .findFirst();
     }
 
@@ -194,7 +214,7 @@ public final class Plugins {
      */
     public DatabaseProvider system(String name) {
         return findSystem(name)
-                .orElseThrow(() -> systems.isEmpty()
+                .orElseThrow(() -> systems().isEmpty()
                         ? noSystem()
                         : new IllegalArgumentException(
                                 "--system " + name + " is not known" + Spelling.hint(name, systemNames())));
@@ -204,7 +224,7 @@ public final class Plugins {
     public List<SessionWorkload> workloads() {
         return Stream.concat(
                         Workloads.all().stream(),
-                        systems.stream().flatMap(system -> SystemWorkloads.of(system).workloads().stream()))
+                        systems().stream().flatMap(system -> SystemWorkloads.of(system).workloads().stream()))
                 .toList();
     }
 
@@ -231,10 +251,5 @@ public final class Plugins {
 
     private static IllegalArgumentException noSystem() {
         return new IllegalArgumentException("no system is installed; load one with --plugin PATH");
-    }
-
-    /** Defers loading until the first use. */
-    private static final class Installed {
-        static final Plugins PLUGINS = load(Plugins.class.getClassLoader(), List.of());
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -84,8 +84,8 @@ interface CheckOutput {
 
         private static String duration(double millis) {
             return millis < 1000
-                    ? String.format(Locale.ROOT, millis < 10 ? "%.2f ms" : "%.0f ms", millis)
-                    : String.format(Locale.ROOT, "%.2f s", millis / 1000);
+                    ? Formats.decimal(millis, millis < 10 ? 2 : 0) + " ms"
+                    : Formats.decimal(millis / 1000, 2) + " s";
         }
 
         /** Prints one indented line. A line break in a value must not start a line that looks like a verdict. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A source of histories and their metadata: a {@link RecordedRun}, a {@link SystemReport}, or a plain file. */
@@ -26,6 +27,9 @@ interface CheckSource {
     /** History file names in a Jepsen store directory, in order of preference. */
     List<String> JEPSEN_HISTORY_FILES =
             List.of("history.edn", "history.edn.gz", "history.json", "history.txt", "history.txt.gz");
+
+    /** The names of files that are always histories. */
+    Pattern HISTORY_FILE = Pattern.compile("\\.(jsonl|edn)(\\.gz)?$");
 
     /**
      * Returns the source at this path.
@@ -40,7 +44,9 @@ interface CheckSource {
         if (RecordedRun.at(directory)) {
             return RecordedRun.of(plugins, directory, options);
         }
-        Optional<CheckSource> report = SystemReport.at(plugins, path);
+        // Searching the class path for report formats takes longer than checking a short history.
+        boolean history = HISTORY_FILE.matcher(path.toString()).find() && !Files.isDirectory(path);
+        Optional<CheckSource> report = history ? Optional.empty() : SystemReport.at(plugins, path);
         if (report.isPresent()) {
             return report.get();
         }

@@ -71,10 +71,10 @@ final class CheckerChoice {
      * would return for this name.
      */
     static Set<CheckerOptions.Name> optionsOf(Plugins plugins, String name, boolean workloadFirst) {
-        return find(plugins, name)
-                .filter(workload -> workloadFirst || !CheckerCatalog.names().contains(name))
-                .map(Workload::checkerOptions)
-                .orElseGet(() -> CheckerCatalog.optionsOf(name));
+        if (!workloadFirst && CheckerCatalog.names().contains(name)) {
+            return CheckerCatalog.optionsOf(name);
+        }
+        return find(plugins, name).map(Workload::checkerOptions).orElseGet(() -> CheckerCatalog.optionsOf(name));
     }
 
     private static Checker checker(String name, CheckerOptions options) {
