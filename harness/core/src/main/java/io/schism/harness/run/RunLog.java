@@ -6,7 +6,6 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedCheck;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Formats;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -28,14 +27,12 @@ import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.Problem;
 import io.schism.nemesis.run.ScenarioScheduler;
 import io.schism.nemesis.target.Node;
-import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.ClusterEvents;
 import io.schism.results.cluster.CoverageCheck;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.metrics.Activity;
-import io.schism.results.report.Report;
 import io.schism.results.store.Excerpt;
 import io.schism.results.store.JsonLines;
 import io.schism.results.store.RunDirectory;
@@ -410,98 +407,23 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         NodeLogScan.notes(directory.path()).forEach(this::note);
     }
 
-    /**
-     * Writes the verdict, then labels it with the known bug that the run matches, if any, and writes the report. The
-     * verdict remains even if labeling or reporting fails. Call this after {@link #check}.
-     */
+    /** Writes the verdict and the report. Call this after {@link #check}. */
     RunOutcome conclude(CheckResult result, Function<RunRecord, Classification> recognition) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
         addFinalNotes();
-        directory.writeVerdict(result, List.copyOf(notes));
-        int written = notes.size();
-        RunRecord record = record(finalInfo, result);
-        if (!recorder.inMemory() && result.verdict() == Verdict.INVALID) {
-            // The comparison reads a long history again, which can take minutes. Let the user start without it.
-            var unused = writeReport(record);
-        }
-        Classification classified = Classification.NONE;
-        try {
-            classified = recognition.apply(record);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            note("the run could not be compared with the known bugs: "
-                    + Heap.exhaustion(e).orElseGet(e::toString));
-        }
-        BugLabel label = classified.label().orElse(null);
-        if (label != null) {
-            note(label.describe());
-        }
-        if (notes.size() > written || !classified.failures().isEmpty()) {
-            directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
-            record = record.with(result, List.copyOf(notes));
-        }
-        Optional<String> problem = writeReport(record);
-        if (problem.isPresent()) {
-            note("the report could not be written: " + problem.get());
-            directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
-            record = record.with(result, List.copyOf(notes));
-        }
-        return new RunOutcome(directory.path(), result, record);
+        return new RunConclusion(directory, finalInfo, recorder, activity, logFormat, notes).write(result, recognition);
     }
 
-    /** Writes the report, and returns the reason if that failed. */
-    private Optional<String> writeReport(RunRecord record) {
-        try {
-            directory.writeReport(Report.html(record, directory, logFormat));
-            Report.picture(record).ifPresent(directory::writePicture);
-            return Optional.empty();
-        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
-            return Optional.of(Heap.exhaustion(e).orElseGet(e::toString));
-        }
-    }
-
-    private RunRecord record(RunInfo finalInfo, CheckResult result) {
-        Activity aggregates;
-        History history;
-        if (recorder.inMemory()) {
-            history = recorder.history();
-            aggregates = Activity.of(history, info); // knows the length of the run, and so picks finer time slices
-        } else {
-            aggregates = activity.build();
-            history = excerpt(aggregates, result);
-        }
-        return new RunRecord(
-                finalInfo,
-                history,
-                directory.readFaults(),
-                result,
-                List.copyOf(notes),
-                directory.readRoles(),
-                directory.readTraffic(result),
-                aggregates,
-                directory.readResources());
-    }
-
-    private History excerpt(Activity aggregates, CheckResult result) {
-        try {
-            return Excerpt.of(recorder, aggregates.size(), aggregates.nemesis(), result);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            note("the report shows no single operations, because the history could not be read again: "
-                    + Heap.exhaustion(e).orElseGet(e::toString));
-            return History.of(aggregates.nemesis());
-        }
-    }
-
-    /** Ends the history and closes the files. Idempotent. */
+    /** Ends the history and closes all files, even if one of them fails. Idempotent. */
     @Override
     public void close() {
-        detector.close();
-        recorder.close();
-        faults.close();
-        if (roles != null) {
-            roles.close();
+        try (@Nullable RoleWatch watch = roles;
+                faults;
+                recorder) {
+            detector.close();
+        } finally {
+            online.drain();
         }
-        online.drain();
     }
 }

@@ -128,6 +128,26 @@ public final class TestRun {
         RunInfo info = RunFacts.of(configuration, system, options.concurrency());
         RunDirectory directory = store.create(info);
         progressLog.accept("run " + directory.path() + ", seed " + configuration.seed());
+        RunLog log;
+        List<Checker> systemCheckers;
+        try {
+            try {
+                log = record(directory, info, verdict);
+            } finally {
+                // Removes what the run left in a running cluster, and closes recordings that may explain a failure.
+                systemCheckers = Lifecycle.of(system).finish();
+            }
+        } catch (RuntimeException failure) {
+            throw engine == null ? setupFailure(failure, store, directory) : failure;
+        }
+        return check(log, systemCheckers, verdict);
+    }
+
+    /**
+     * Starts the cluster, runs the workload, tears down, and returns the closed log. Once the log is open, a failure
+     * becomes part of the verdict instead of being thrown.
+     */
+    private RunLog record(RunDirectory directory, RunInfo info, RunVerdict verdict) {
         RunLog log = null;
         try {
             boolean disks = planning.needs().contains(Control.DISKS);
@@ -166,23 +186,25 @@ public final class TestRun {
                 recordInternalFailure(environment.internalFailure(), log, verdict);
                 tearDown(environment, log);
             }
-        } catch (RuntimeException failure) {
-            if (log == null) {
-                Lifecycle.of(system).finish(); // closes the system's recordings, which may explain the failure
-                throw setupFailure(failure, store, directory);
-            }
-            recordAbort(failure, log, verdict);
-        } catch (Error failure) {
+        } catch (RuntimeException | Error failure) {
             if (log == null) {
                 throw failure;
             }
             recordAbort(failure, log, verdict);
         } finally {
             if (log != null) {
-                log.close();
+                close(log, verdict);
             }
         }
-        return check(log, verdict);
+        return log;
+    }
+
+    private void close(RunLog log, RunVerdict verdict) {
+        try {
+            log.close();
+        } catch (RuntimeException failure) {
+            recordAbort(failure, log, verdict);
+        }
     }
 
     /**
@@ -226,6 +248,11 @@ public final class TestRun {
         if (currentEngine != null) {
             currentEngine.stop();
         }
+    }
+
+    /** Returns whether {@code --fail-fast} ended the workload before its time limit. */
+    public boolean failedFast() {
+        return failFast.triggered();
     }
 
     /** Returns the live status of the run. */
@@ -392,8 +419,7 @@ public final class TestRun {
         return Budget.ofDefaults().withTime(configuration.checkBudget());
     }
 
-    private RunOutcome check(RunLog log, RunVerdict verdict) {
-        List<Checker> systemCheckers = Lifecycle.of(system).finish();
+    private RunOutcome check(RunLog log, List<Checker> systemCheckers, RunVerdict verdict) {
         progress.enter(Phase.CHECKING);
         progressLog.accept("checking " + Formats.count(log.invocations(), "operation"));
         CheckResult result = failFast.confirm(

@@ -3,18 +3,37 @@ package io.schism.harness.custom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.InternalFailure;
+import io.schism.harness.environment.LaunchSpec;
+import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.run.RunConfiguration;
+import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.Database;
 import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Lifecycle;
+import io.schism.harness.system.LogPatterns;
+import io.schism.harness.system.SystemOptions;
+import io.schism.workloads.client.Session;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -39,6 +58,80 @@ class InternalFailureIT {
         assertThat(run(new ToyStore(true)).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void finishesTheSystemAndChecksTheHistoryIfTheLogCannotBeClosed() throws IOException {
+        Cluster cluster = new ToyStore(false);
+        ClusterProvider provider = ClusterProvider.of(cluster, false);
+        FullDisk system = new FullDisk(provider.create(SystemOptions.local(Map.of(), Optional.empty())));
+        Environment environment = stub(
+                Environment.class,
+                new ClusterEnvironment(cluster, false),
+                "liveLog",
+                Optional.of(Files.createFile(runs.resolve("node.log"))),
+                Environment.class);
+
+        RunOutcome outcome = run(
+                stub(DatabaseProvider.class, provider, "create", system, ClusterProvider.class.getInterfaces()),
+                environment);
+
+        assertThat(system.finished).hasValue(1);
+        assertThat(outcome.record().notes()).anyMatch(note -> note.contains("the history up to that point"));
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    /** A system whose snapshot counts go to a full disk. They are written when the run log is closed. */
+    private record FullDisk(Database system, AtomicInteger finished) implements Database, Lifecycle, LogPatterns {
+        FullDisk(Database system) {
+            this(system, new AtomicInteger());
+        }
+
+        @Override
+        public void prepare(Environment environment, Path runDirectory) {
+            try {
+                Files.createSymbolicLink(runDirectory.resolve("roles.jsonl"), Path.of("/dev/full"));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public List<Checker> finish() {
+            finished.incrementAndGet();
+            return List.of();
+        }
+
+        @Override
+        public Optional<String> snapshotInstalledMarker() {
+            return Optional.of("installed");
+        }
+
+        @Override
+        public Optional<RoleChange> parseRoleChange(String logLine) {
+            return Optional.empty();
+        }
+
+        @Override
+        public LaunchSpec launch(NodeConfig node, List<NodeConfig> all) {
+            return system.launch(node, all);
+        }
+
+        @Override
+        public boolean ready(ClientContext context) {
+            return system.ready(context);
+        }
+
+        @Override
+        public Session connect(ClientContext context) {
+            return system.connect(context);
+        }
+
+        @Override
+        public Set<Class<?>> capabilities() {
+            return system.capabilities();
+        }
+    }
+
     /** Runs the cluster in an environment that failed before the first operation. */
     private CheckResult run(Cluster cluster) {
         Environment environment = stub(
@@ -47,7 +140,10 @@ class InternalFailureIT {
                 "internalFailure",
                 Optional.of(new InternalFailure("the proxy failed", System.nanoTime())),
                 Environment.class);
-        ClusterProvider provider = ClusterProvider.of(cluster, false);
+        return run(ClusterProvider.of(cluster, false), environment).result();
+    }
+
+    private RunOutcome run(DatabaseProvider provider, Environment environment) {
         DatabaseProvider type = stub(
                 DatabaseProvider.class,
                 provider,
@@ -61,7 +157,7 @@ class InternalFailureIT {
                 .timeLimit(Duration.ofSeconds(1))
                 .runs(runs)
                 .build();
-        return new TestRun(configuration, line -> {}).execute().result();
+        return new TestRun(configuration, line -> {}).execute();
     }
 
     /** Returns {@code delegate} with the result of one method replaced. */

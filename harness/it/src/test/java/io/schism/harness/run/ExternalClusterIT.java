@@ -179,6 +179,44 @@ class ExternalClusterIT {
         }
     }
 
+    @Test
+    void saysHowToRemoveTheKeysThatItMayNotDelete() throws Exception {
+        String endpoint = start("http", "cluster", "--bcrypt-cost=4");
+        etcdctl(endpoint, "user", "add", "root:" + PASSWORD);
+        etcdctl(endpoint, "user", "add", "app:" + PASSWORD);
+        etcdctl(endpoint, "role", "add", "app");
+        etcdctl(endpoint, "role", "grant-permission", "app", "readwrite", "/schism/", "--prefix");
+        etcdctl(endpoint, "user", "grant-role", "app", "app");
+        etcdctl(endpoint, "auth", "enable");
+        variables.putAll(Map.of("ETCDCTL_USER", "root", "ETCDCTL_PASSWORD", PASSWORD));
+        Path runs = Files.createDirectory(directory.resolve("runs"));
+        Path output = runs.resolve("output.txt");
+        Process schism = ForkedJvm.start(
+                output,
+                Map.of("ETCDCTL_USER", "app", "ETCDCTL_PASSWORD", PASSWORD),
+                "test",
+                "--system=etcd",
+                "--endpoints=" + endpoint,
+                "--time-limit=10m",
+                "--runs=" + runs);
+        processes.add(schism);
+        Await.until(
+                "the run has keys",
+                () -> !schism.isAlive()
+                        || (read(output).contains("running register")
+                                && !etcdctl(endpoint, "get", "--prefix", "/schism/")
+                                        .isEmpty()));
+
+        etcdctl(endpoint, "role", "grant-permission", "app", "read", "/schism/", "--prefix");
+        schism.destroy();
+
+        assertThat(schism.waitFor()).as(read(output)).isEqualTo(2);
+        String prefix = etcdctl(endpoint, "get", "--prefix", "/schism/").substring(0, "/schism/".length() + 17);
+        assertThat(List.of(read(output), read(runs.resolve("latest/verdict.json"))))
+                .allSatisfy(text ->
+                        assertThat(text).contains("could not remove the run's keys", "etcdctl del --prefix " + prefix));
+    }
+
     private RunOptions options(String... endpoints) {
         return RunConfiguration.builder()
                 .system("etcd")
