@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +105,11 @@ public abstract class ProcessCluster
     /** Returns the default number of nodes; 3 by default. */
     public int nodes() {
         return 3;
+    }
+
+    /** Returns the version of the software under test, for reports and known bugs. Empty by default. */
+    protected String version() {
+        return "";
     }
 
     /** Returns the number of peer ports per node; 1 by default. */
@@ -193,6 +199,15 @@ public abstract class ProcessCluster
     @Override
     public String name() {
         return Database.super.name();
+    }
+
+    /** Returns the name, the {@link #version} and the value of every setting. */
+    @Override
+    public Map<String, String> description() {
+        Map<String, String> description = new LinkedHashMap<>(Database.super.description());
+        description.put("version", version());
+        new TreeMap<>(settings()).keySet().forEach(name -> description.put(name, setting(name)));
+        return description;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.SystemOptions;
 import io.schism.nemesis.target.AdminControl.Action;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
@@ -20,6 +21,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -120,6 +122,25 @@ class ProcessOperatorTest {
 
     private static <T> T stub(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @Test
+    void describesTheVersionAndTheSettingsOfTheRun() {
+        Plain system = new Plain() {
+            @Override
+            protected String version() {
+                return "1.2.3";
+            }
+
+            @Override
+            protected Map<String, String> settings() {
+                return Map.of("read", "lease", "fsync", "false");
+            }
+        };
+
+        assertThat(system.create(SystemOptions.local(Map.of("fsync", "true"), Optional.empty()))
+                        .description())
+                .containsAllEntriesOf(Map.of("version", "1.2.3", "read", "lease", "fsync", "true"));
     }
 
     private static class Plain extends ProcessCluster {
