@@ -7,10 +7,7 @@ import io.schism.harness.commands.console.HelpPosition;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.commands.simulate.SimulateCommand;
 import io.schism.harness.commands.simulate.TimeoutArguments;
-import io.schism.harness.commands.simulate.TopologyOptions;
-import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.system.timeouts.TimeoutModel;
 import io.schism.harness.system.timeouts.Timeouts;
@@ -137,56 +134,8 @@ public final class TuneCommand extends Subcommand {
             description = "etcd (default, unless the logs are another system's), ratis, or your own (see --try).")
     private @Nullable String system;
 
-    @Option(
-            names = "--binary",
-            paramLabel = "PATH",
-            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
-    private @Nullable String binary;
-
-    @Option(
-            names = "--env",
-            paramLabel = "NAME",
-            description = "Where nodes run: local (processes, default), or ssh (the --hosts, with their real network "
-                    + "and disks).")
-    private String environment = "local";
-
-    @Option(
-            names = "--hosts",
-            split = ",",
-            paramLabel = "LIST",
-            description = "SSH hosts for --env ssh. See docs/how-to/use-containers-and-ssh.md.")
-    private List<String> hosts = List.of();
-
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            description = "Cluster size (default: 3; one node per host with --env ssh).")
-    private @Nullable Integer nodes;
-
     @Mixin
-    private TopologyOptions topology = new TopologyOptions();
-
-    @Option(names = "--jitter", paramLabel = "TIME", description = "Mean additional round-trip time (default: none).")
-    private Duration jitter = Duration.ZERO;
-
-    @Option(
-            names = "--loss",
-            paramLabel = "PERCENT",
-            description = "Packet loss between nodes, such as 0.1%%. Only simulated unless root and nft are available.")
-    private String loss = "0%";
-
-    @Option(
-            names = "--disk-delay",
-            paramLabel = "TIME",
-            description = "Additional fsync latency of your disk compared with this one. Only simulated unless FUSE is "
-                    + "available.")
-    private Duration diskDelay = Duration.ZERO;
-
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "Other system settings, as for schism test. The client history is checked.")
-    private Map<String, String> settings = Map.of();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Option(
             names = "--leader-fault",
@@ -263,15 +212,26 @@ public final class TuneCommand extends Subcommand {
                 .or(() -> log.flatMap(ClusterLogs::system)
                         .filter(logged -> check == null || !check.contains("session-timeout")))
                 .orElse(DEFAULT_SYSTEM);
-        Conditions base = conditions(name, Optional.empty(), Optional.empty());
+        if (cluster.overSsh()) {
+            rejectOptions(
+                    "has no effect with --env ssh (the hosts' real latencies are used); omit it",
+                    "--rtt",
+                    "--zones",
+                    "--topology",
+                    "--jitter",
+                    "--loss",
+                    "--disk-delay");
+        }
+        Conditions base = cluster.conditions(plugins(), name, Optional.empty(), Optional.empty());
         Diagnosis diagnosis = new Diagnosis(
                 log,
                 metrics.isEmpty() ? Optional.empty() : Optional.of(Diagnosis.readMetrics(metrics, base.timeouts())));
-        Conditions local = conditions(
+        Conditions local = cluster.conditions(
+                plugins(),
                 name,
                 diagnosis.metrics().flatMap(ClusterMetrics::roundTrip),
                 diagnosis.members().filter(members -> members == 5 || members == 7));
-        Conditions conditions = hosts.isEmpty() ? local : local.measuredOn(hosts);
+        Conditions conditions = cluster.measured(local);
         StallProfile stalls = !diagnosis.isEmpty()
                 ? StallProfile.observed(diagnosis.logs(), diagnosis.metrics(), conditions.nodes())
                 : !spikes.isEmpty()
@@ -449,39 +409,6 @@ public final class TuneCommand extends Subcommand {
                 throw new UsageException(option + " " + reason);
             }
         }
-    }
-
-    /** Returns the requested conditions, with observed values for the options that were omitted. */
-    private Conditions conditions(String name, Optional<Duration> roundTrip, Optional<Integer> members) {
-        if (!List.of("local", "ssh").contains(environment)) {
-            throw new UsageException("--env (" + environment + ") must be local or ssh");
-        }
-        if (environment.equals("ssh")) {
-            rejectOptions(
-                    "has no effect with --env ssh (the hosts' real latencies are used); omit it",
-                    "--rtt",
-                    "--zones",
-                    "--topology",
-                    "--jitter",
-                    "--loss",
-                    "--disk-delay");
-        }
-        Conditions requested = new Conditions(
-                name,
-                topology.resolve(nodes, members.orElse(Math.max(3, hosts.size())), roundTrip.orElse(Duration.ZERO)),
-                jitter,
-                SimulateCommand.parsePercent(loss),
-                diskDelay,
-                false,
-                settings,
-                Optional.ofNullable(binary),
-                Optional.empty(),
-                plugins());
-        RunConfiguration.checkHosts(plugins(), plugins().environment(environment), hosts, requested.nodes());
-        if (!settings.isEmpty()) {
-            var unused = requested.create(Map.of()); // rejects unknown settings
-        }
-        return requested;
     }
 
     private static String machineNote(Conditions conditions) {
