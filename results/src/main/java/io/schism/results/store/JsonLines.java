@@ -14,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A JSON Lines file. Each line is flushed to the operating system before {@link #append} or {@link #add} returns.
@@ -38,35 +40,25 @@ public final class JsonLines implements Closeable {
 
     /** Reads the first record that {@link #read} would return, without reading the rest of the file. */
     public static <T> Optional<T> readFirst(Path file, Class<T> type) {
-        if (!Files.isRegularFile(file)) {
-            return Optional.empty();
-        }
-        try (BufferedReader reader =
-                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-            return reader.lines()
-                    .flatMap(line -> Json.read(line, type).stream())
-                    .findFirst();
-        } catch (IOException e) {
-            throw new RunStoreException("cannot read", file, e);
-        } catch (UncheckedIOException e) {
-            throw new RunStoreException("cannot read", file, Objects.requireNonNull(e.getCause()));
-        }
+        return scan(file, type, Long.MAX_VALUE, Stream::findFirst);
     }
 
     /** Reads the records in the last {@code bytes} bytes of a file, like {@link #read}. */
     static <T> List<T> readTail(Path file, Class<T> type, long bytes) {
+        return scan(file, type, bytes, Stream::toList);
+    }
+
+    private static <T, R> R scan(Path file, Class<T> type, long bytes, Function<Stream<T>, R> collect) {
         if (!Files.isRegularFile(file)) {
-            return List.of();
+            return collect.apply(Stream.empty());
         }
         // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
         try (FileInputStream in = new FileInputStream(file.toFile())) {
             long start = Math.max(0, Files.size(file) - bytes);
             in.skipNBytes(start);
             BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            return reader.lines()
-                    .skip(start == 0 ? 0 : 1)
-                    .flatMap(line -> Json.read(line, type).stream())
-                    .toList();
+            return collect.apply(
+                    reader.lines().skip(start == 0 ? 0 : 1).flatMap(line -> Json.read(line, type).stream()));
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
         } catch (UncheckedIOException e) {
