@@ -24,10 +24,10 @@ import java.util.stream.IntStream;
 public final class KubernetesCampaign {
     private static final String JOB_FILE = "job.json";
 
-    /** The time between two looks at the Job while a shard has no connection. */
+    /** The interval at which the Job is polled while a shard has no connection. */
     private static final Duration POLL_PERIOD = Duration.ofSeconds(2);
 
-    /** The same while all shards are connected. A connection that ends cuts this time short. */
+    /** The interval at which the Job is polled while all shards are connected. A lost connection triggers a poll. */
     private static final Duration IDLE_POLL_PERIOD = Duration.ofSeconds(30);
 
     /** How long the API server may be unreachable before the caller leaves the Job to a later caller. */

@@ -108,6 +108,23 @@ class ShardClientTest {
     }
 
     @Test
+    void resumesOnlyWithTheSameMatrixButWithTheNewRulesForPassing() throws Exception {
+        shards.discard();
+        shards.close();
+        shards = open("limits: {p99: 2s}\nmax-unknown: 0%\n", "");
+        runPod(1, "first", true, 0, 1);
+        shards.close();
+
+        assertThatThrownBy(() -> open("limits: {p99: 3s}\n", "")).hasMessageContaining("started with another --matrix");
+
+        shards = open("limits: {p99: 2s}\nmax-unknown: 50%\n", "");
+        runPod(2, "second", true, 0, 2);
+        CampaignReport report = shards.merge(Map.of());
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(report.assessment().completeness().reason()).contains("of 2 runs", "50 % tolerated");
+    }
+
+    @Test
     void reportsMatrixThatTheImageRejectsAsUsageError() {
         probe = "echo 'schism: nightly.yaml, line 2: 3.9 is not installed'; exit 64";
 
@@ -117,9 +134,16 @@ class ShardClientTest {
     }
 
     private RemoteShards open(String settings) {
+        return open(Optional.empty(), settings);
+    }
+
+    private RemoteShards open(String matrix, String settings) throws IOException {
+        return open(Optional.of(Files.writeString(directory.resolve("nightly.yaml"), matrix)), settings);
+    }
+
+    private RemoteShards open(Optional<Path> matrix, String settings) {
         CampaignDirectory first = CampaignDirectory.named(directory.resolve("runs"), "tonight");
-        return RemoteShards.open(
-                Plugins.installed(), first, Optional.empty(), PlanOptions.shard(1, 2), Baseline.EMPTY, settings);
+        return RemoteShards.open(Plugins.installed(), first, matrix, PlanOptions.shard(1, 2), Baseline.EMPTY, settings);
     }
 
     /** Lets a pod record runs and exit, and returns its working directory. */
