@@ -47,7 +47,7 @@ public final class CampaignReport {
     /** Creates the report of the runs that are now in the campaign's directory. */
     public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, Scope scope, Gate gate) {
         this.day = campaign.day();
-        this.all = campaign.runs();
+        this.all = campaign.runs().stream().map(gate::assess).toList();
         this.runs = all.stream().filter(run -> !run.canary()).toList();
         this.gate = gate;
         this.sightings = earlier.sightings();

@@ -17,6 +17,7 @@ import io.schism.results.metrics.AvailabilityMetrics;
 import io.schism.results.metrics.StatisticsMetrics;
 import io.schism.results.store.CampaignRecord;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason for the verdict, or the error
  * @param failures the violations and exceeded limits, by kind; never empty if the run is invalid
  * @param incomplete why the run is inconclusive; empty if it is not. An invalid run can also be inconclusive.
+ * @param failedFast whether {@code --fail-fast} ended the run at its first violation
  * @param directory the run directory, relative to the campaign's; empty if there is none
  * @param metrics the metrics to compare across campaigns; see {@link #metrics(CheckResult)}
  * @param verifiedFaults the requested faults that were verified
@@ -63,6 +65,7 @@ public record CampaignRun(
         String reason,
         List<Failure> failures,
         String incomplete,
+        boolean failedFast,
         String directory,
         @JsonProperty("metrics") Map<String, Double> metrics,
         @JsonProperty("verifiedFaults") List<String> verifiedFaults,
@@ -123,6 +126,15 @@ public record CampaignRun(
 
     /** Returns a copy with another target and directory, for merging campaigns. */
     public CampaignRun at(String otherTarget, String otherDirectory) {
+        return copy(otherTarget, otherDirectory, incomplete);
+    }
+
+    /** Returns a copy that is inconclusive for the given reason. */
+    CampaignRun inconclusiveBecause(String why) {
+        return copy(target, directory, why);
+    }
+
+    private CampaignRun copy(String otherTarget, String otherDirectory, String otherIncomplete) {
         return new CampaignRun(
                 number,
                 otherTarget,
@@ -134,11 +146,21 @@ public record CampaignRun(
                 verdict,
                 reason,
                 failures,
-                incomplete,
+                otherIncomplete,
+                failedFast,
                 otherDirectory,
                 metrics,
                 verifiedFaults,
                 explanation);
+    }
+
+    /**
+     * Returns the run's directory relative to the campaign's, or empty if it is not below {@code runs}. The list of
+     * runs may come from another machine, so its paths cannot be trusted.
+     */
+    public Optional<Path> trustedDirectory() {
+        return Optional.of(Path.of(directory).normalize())
+                .filter(path -> path.startsWith("runs") && path.getNameCount() > 1);
     }
 
     public Duration duration() {

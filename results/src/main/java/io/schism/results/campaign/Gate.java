@@ -27,7 +27,17 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
         if (!run.hasFailure() || rejects(run)) {
             return run.status();
         }
-        return run.inconclusive() ? Verdict.UNKNOWN.id() : "accepted";
+        return assess(run).inconclusive() ? Verdict.UNKNOWN.id() : "accepted";
+    }
+
+    /**
+     * Returns the run as it counts under this gate. A run that was ended by a violation which the baseline accepts has
+     * not looked for others, so it is inconclusive. This happens if the baseline is added on merging or resuming.
+     */
+    public CampaignRun assess(CampaignRun run) {
+        return run.failedFast() && run.hasFailure() && !run.inconclusive() && !rejects(run)
+                ? run.inconclusiveBecause("--fail-fast ended the run at a violation that the baseline accepts")
+                : run;
     }
 
     /** Returns whether the run has a failure that the baseline does not accept. */

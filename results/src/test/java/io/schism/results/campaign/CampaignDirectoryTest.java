@@ -100,6 +100,7 @@ class CampaignDirectoryTest {
                 "replay: Stale read",
                 List.of(new Failure("replay", "stale-read", "stale", 1, "replay: Stale read")),
                 "",
+                false,
                 "runs/store-1",
                 Map.of("okPerSecond", 420.5, "outageMs", 7.0),
                 List.of("kill@one"),

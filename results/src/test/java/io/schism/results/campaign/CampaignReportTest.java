@@ -205,6 +205,7 @@ class CampaignReportTest {
                         .map(failure -> failure.causedBy(explanation.bug()))
                         .toList(),
                 run.incomplete(),
+                false,
                 run.directory(),
                 run.metrics(),
                 run.verifiedFaults(),
@@ -318,6 +319,7 @@ class CampaignReportTest {
                         ? List.of()
                         : List.of(new Failure(anomaly.split(": ")[0], anomaly.split(": ")[1], "", 1, reason)),
                 "",
+                false,
                 "runs/" + workload + "/" + number,
                 Map.of("p99Ms", 12.5, "exposed to changes of leader", number % 2 + 1.0, "coverage.compaction", 0.0),
                 faults,

@@ -92,6 +92,7 @@ class ComparisonsTest {
                         "fine",
                         List.of(),
                         "",
+                        false,
                         "",
                         Map.of(CampaignRun.RATE, each),
                         List.of("kill@one"),

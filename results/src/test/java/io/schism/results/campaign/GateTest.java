@@ -33,6 +33,7 @@ class GateTest {
     private final List<Baseline.Entry> entries = new ArrayList<>();
     private CampaignDirectory campaign;
     private String target = ETCD;
+    private boolean failedFast;
 
     @BeforeEach
     void startCampaign() {
@@ -61,6 +62,22 @@ class GateTest {
                 .startsWith("NEW  " + LOST_ID + "  store on " + ETCD + ": lost-write");
         assertThat(report().toShrink()).containsOnlyKeys(LOST_ID);
         assertThat(CampaignJunit.of(report())).contains("<failure message=\"" + LOST_ID + ": Lost write.\"");
+    }
+
+    @Test
+    void runThatStoppedAtAViolationIsInconclusiveOnceThatIsAccepted() {
+        failedFast = true;
+        add(1, "", LEASE);
+        assertResults(1, "invalid", "valid", "valid");
+
+        accept("lease-bug", "");
+
+        assertResults(2, "unknown", "valid", "unknown");
+        assertThat(report().html()).contains("--fail-fast ended the run");
+
+        failedFast = false;
+        add(1, "", LEASE);
+        assertResults(0, "valid", "valid", "valid");
     }
 
     @Test
@@ -229,6 +246,7 @@ class GateTest {
                 "the reason of the run",
                 List.of(failures),
                 incomplete,
+                failedFast,
                 "runs/store/" + number,
                 Map.of(CampaignRun.P99, 100.0 * number),
                 List.of("kill@one"),

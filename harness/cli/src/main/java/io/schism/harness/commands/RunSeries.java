@@ -85,7 +85,6 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
                 if (maxRuns > 1 && !json) {
                     out.println(line(completedRuns, outcome));
                 }
-                out.print(json ? object(outcome) : "");
                 out.flush();
                 worst = worst == null || verdict(outcome).compareTo(verdict(worst)) >= 0 ? outcome : worst;
             }
@@ -127,6 +126,7 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
                 });
                 RunOutcome outcome = test.execute();
                 page.ifPresent(live -> live.conclude(outcome));
+                out.print(json ? object(outcome, test.failedFast()) : "");
                 return outcome;
             }
         }
@@ -184,7 +184,7 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
     }
 
     /** Formats the outcome as a single-line JSON object. */
-    private static String object(RunOutcome outcome) {
+    private static String object(RunOutcome outcome, boolean failedFast) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", verdict(outcome).id());
         object.put("reason", outcome.result().reason());
@@ -194,6 +194,7 @@ public record RunSeries(PrintWriter out, PrintWriter err, boolean json, int maxR
                 .ifPresent(label -> object.put(label.confirmed() ? "knownBug" : "resembles", label.id()));
         object.put("results", Assessment.of(outcome.result()));
         object.put("failures", RunStore.open(outcome.directory()).readFailures());
+        object.put("failedFast", failedFast);
         object.put("directory", outcome.directory().toString());
         object.put("seed", outcome.record().info().seed());
         object.put("operations", outcome.record().activity().invocations());

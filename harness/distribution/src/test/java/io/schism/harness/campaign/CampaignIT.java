@@ -283,6 +283,19 @@ class CampaignIT {
     }
 
     @Test
+    void skipsATargetAfterThreeHarnessErrorsAndSaysSo() throws IOException {
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 3, 1, 1);
+        String brokenExceptForCanary = "case \"$*\" in *stale*) ;; *) exit 70;; esac\n";
+
+        CampaignReport report =
+                fullCampaign(brokenExceptForCanary + FAKE_SCHISM.formatted("valid", "invalid"), Duration.ofDays(1));
+
+        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 1, 2, 2);
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).startsWith("repeated harness errors made the campaign skip 1 planned run");
+    }
+
+    @Test
     void retriesAnInconclusiveRunOnce() throws IOException {
         String unknownOnce =
                 "$([ -e \"$0.tried\" ] && echo valid || echo unknown); case \"$*\" in *stale*) ;; *) touch \"$0.tried\";; esac";
@@ -407,6 +420,7 @@ class CampaignIT {
                             "scripted verdict",
                             List.of(),
                             "",
+                            false,
                             "runs/gone",
                             Map.of(),
                             List.of(),

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -42,24 +43,16 @@ final class DiskBudget {
                 if (size <= goal) {
                     return;
                 }
-                Path directory =
-                        campaignDirectory.path().resolve(run.directory()).normalize();
-                if (run.verdict() == Verdict.VALID
-                        && !run.hasFailure()
-                        && isRunDirectory(directory)
-                        && Files.isDirectory(directory)) {
-                    size -= prune(directory);
+                Optional<Path> directory = run.trustedDirectory()
+                        .map(campaignDirectory.path()::resolve)
+                        .filter(Files::isDirectory);
+                if (run.verdict() == Verdict.VALID && !run.hasFailure() && directory.isPresent()) {
+                    size -= prune(directory.get());
                 }
             }
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
         }
-    }
-
-    /** Returns whether a path lies below the campaign's runs. The list of runs may come from another machine. */
-    private boolean isRunDirectory(Path directory) {
-        Path runs = campaignDirectory.path().resolve("runs").normalize();
-        return directory.startsWith(runs) && !directory.equals(runs);
     }
 
     /** Performs a write. If the disk is full, prunes old runs and retries until the budget is spent. */

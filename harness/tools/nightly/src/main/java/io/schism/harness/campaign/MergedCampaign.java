@@ -204,9 +204,8 @@ public final class MergedCampaign {
      * must prove with its own canary run that it can detect a known bug.
      */
     private static CampaignRun relocate(CampaignRun run, String part) {
-        Path directory = Path.of(run.directory()).normalize();
-        boolean inside = directory.startsWith(RUNS) && directory.getNameCount() > 1;
-        return run.at(run.canary() ? run.target() + ", " + part : run.target(), inside ? part + "/" + directory : "");
+        String directory = run.trustedDirectory().map(path -> part + "/" + path).orElse("");
+        return run.at(run.canary() ? run.target() + ", " + part : run.target(), directory);
     }
 
     /** Copies regular files, as hard links where possible. Skips symbolic links, such as the one to the latest run. */

@@ -97,6 +97,7 @@ final class RunExecutor {
     Set<Integer> completedNumbers(Gate gate) {
         Set<Integer> attempted = new HashSet<>();
         return campaignDirectory.runs().stream()
+                .map(gate::assess)
                 .filter(run -> !attempted.add(run.number()) || !run.inconclusive() || gate.rejects(run))
                 .map(CampaignRun::number)
                 .collect(Collectors.toSet());
@@ -165,6 +166,7 @@ final class RunExecutor {
                         .filter(completeness -> completeness.verdict() != Verdict.VALID)
                         .map(Assessment.Result::reason)
                         .orElse(""),
+                outcome.failedFast(),
                 directory == null
                         ? ""
                         : campaignDirectory.path().relativize(directory).toString(),

@@ -50,12 +50,18 @@ public final class RunProcess {
      * @param reason the reason for the verdict, or the error
      * @param directory the run directory, or null if there is none
      * @param took the duration, including setup and checking
+     * @param failedFast whether the run may have been ended early by {@code --fail-fast}
      */
     public record Outcome(
             @Nullable Verdict verdict,
             String reason,
             @Nullable Path directory,
-            Duration took) {}
+            Duration took,
+            boolean failedFast) {
+        public Outcome(@Nullable Verdict verdict, String reason, @Nullable Path directory, Duration took) {
+            this(verdict, reason, directory, took, false);
+        }
+    }
 
     /**
      * A started child process. It is stored on disk so that, if the parent Schism process is killed, the next one can
@@ -201,13 +207,21 @@ public final class RunProcess {
     private Optional<Outcome> storedViolation(StartedRun startedRun, Duration took) {
         Path runs = baseDirectory.resolve("runs");
         try {
-            RunDirectory run = RunStore.open(runs.resolve(Files.readSymbolicLink(runs.resolve("latest"))));
-            if (Files.getLastModifiedTime(run.verdictFile()).toInstant().isBefore(startedRun.at())) {
+            Optional<RunDirectory> latest = RunStore.at(runs).find("latest");
+            if (latest.isEmpty()
+                    || Files.getLastModifiedTime(latest.get().verdictFile())
+                            .toInstant()
+                            .isBefore(startedRun.at())) {
                 return Optional.empty();
             }
-            return run.readVerdict()
+            // The store resolves links, but callers need a path below the directory as they named it.
+            Path directory =
+                    runs.resolve(runs.toRealPath().relativize(latest.get().path()));
+            boolean failsFast = startedRun.command().contains("--fail-fast");
+            return latest.get()
+                    .readVerdict()
                     .filter(result -> result.verdict() == Verdict.INVALID)
-                    .map(result -> new Outcome(Verdict.INVALID, result.reason(), run.path(), took));
+                    .map(result -> new Outcome(Verdict.INVALID, result.reason(), directory, took, failsFast));
         } catch (IOException | RunStoreException e) {
             return Optional.empty(); // the run did not get that far
         }
@@ -258,7 +272,12 @@ public final class RunProcess {
         Verdict verdict = Verdict.valueOf(
                 Objects.toString(outcome.get("verdict"), "unknown").toUpperCase(Locale.ROOT));
         Path directory = Path.of(Objects.toString(outcome.get("directory"), "")).toAbsolutePath();
-        return new Outcome(verdict, Objects.toString(outcome.get("reason"), ""), directory, took);
+        return new Outcome(
+                verdict,
+                Objects.toString(outcome.get("reason"), ""),
+                directory,
+                took,
+                Boolean.TRUE.equals(outcome.get("failedFast")));
     }
 
     /**

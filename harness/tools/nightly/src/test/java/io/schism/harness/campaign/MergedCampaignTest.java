@@ -194,6 +194,7 @@ class MergedCampaignTest {
                 "because",
                 List.of(),
                 "",
+                false,
                 directory,
                 Map.of(),
                 List.of("kill@one"),

@@ -61,6 +61,16 @@ class RunProcessTest {
     }
 
     @Test
+    void readsWhetherTheRunFailedFast() {
+        String print = "echo '{\"verdict\": \"invalid\", \"failedFast\": %s}'";
+
+        for (boolean failedFast : List.of(true, false)) {
+            RunProcess process = new RunProcess(List.of("/bin/sh", "-c", print.formatted(failedFast)), directory);
+            assertThat(process.run(List.of("test")).failedFast()).isEqualTo(failedFast);
+        }
+    }
+
+    @Test
     void timeoutGrowsWithTimeLimit() {
         assertThat(RunProcess.timeout(List.of("test", "--time-limit", "3600s", "--json")))
                 .isEqualTo(Duration.ofMinutes(70));
