@@ -30,6 +30,19 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- All other modules wait for this one, so its tests get both cores. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>soak</id>

@@ -69,6 +69,14 @@
 
   <build>
     <plugins>
+      <!-- This module is built last and alone, so its tests get both cores. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- ./schism runs from target/lib. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
