@@ -100,6 +100,11 @@ public interface Workload {
         return FinalPhase.of(Generators.nothing());
     }
 
+    /** Returns the time after which the final phase is cut short; 30 s by default. */
+    default Duration finalPhaseTimeout() {
+        return Duration.ofSeconds(30);
+    }
+
     /** Returns the names of the checker options that {@link #checkers} reads. Empty by default. */
     default Set<CheckerOptions.Name> checkerOptions() {
         return Set.of();

@@ -17,6 +17,8 @@ public enum ErrorKind {
     COMPACTED("compacted"),
     /** The request was malformed. */
     INVALID_REQUEST("invalid-request"),
+    /** The server does not implement this kind of request. */
+    UNSUPPORTED("unsupported"),
     /** The deadline passed. */
     TIMEOUT("timeout"),
     /** The connection was lost, or the node reported that it is unavailable. */
@@ -75,7 +77,14 @@ public enum ErrorKind {
      */
     public boolean unserved() {
         return switch (this) {
-            case PRECONDITION_FAILED, CONFLICT, NOT_FOUND, COMPACTED, INVALID_REQUEST, SKIPPED, ABANDONED -> false;
+            case PRECONDITION_FAILED,
+                    CONFLICT,
+                    NOT_FOUND,
+                    COMPACTED,
+                    INVALID_REQUEST,
+                    UNSUPPORTED,
+                    SKIPPED,
+                    ABANDONED -> false;
             default -> true;
         };
     }

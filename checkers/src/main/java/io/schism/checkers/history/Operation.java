@@ -129,9 +129,17 @@ public record Operation(
         return type == Type.INFO || (type == Type.FAIL && kind != null && kind.unserved());
     }
 
-    /** Returns whether this operation completed without contacting a node, and so says nothing about availability. */
+    /**
+     * Returns whether this operation says nothing about availability, because it completed without contacting a node or
+     * is {@link #unsupported}.
+     */
     public boolean unasked() {
-        return type == Type.FAIL && errorKind() == ErrorKind.SKIPPED;
+        return unsupported() || (type == Type.FAIL && errorKind() == ErrorKind.SKIPPED);
+    }
+
+    /** Returns whether this operation failed because the server does not implement it. */
+    public boolean unsupported() {
+        return type == Type.FAIL && errorKind() == ErrorKind.UNSUPPORTED;
     }
 
     /**

@@ -35,6 +35,7 @@ final class ChangeLog {
     private final NavigableMap<String, List<Version>> keys = new TreeMap<>();
 
     private boolean complete;
+    private boolean versionsUnknown;
     private long floor;
     private long end;
     private long versions;
@@ -48,6 +49,11 @@ final class ChangeLog {
     /** Returns whether the log starts at the store's first revision, so that no earlier change is missing. */
     boolean complete() {
         return complete;
+    }
+
+    /** Returns the version that a put gives a key with this entry, which is null if the key does not exist. */
+    long nextVersion(@Nullable Entry current) {
+        return versionsUnknown ? Entry.UNKNOWN_VERSION : current == null ? 1 : current.version() + 1;
     }
 
     /** Returns the oldest revision whose state is known. */
@@ -235,6 +241,7 @@ final class ChangeLog {
             List<Version> all = keys.computeIfAbsent(change.key(), key -> new ArrayList<>(2));
             Version before = all.isEmpty() ? null : all.get(all.size() - 1);
             Entry current = before == null || before.entry.deleted() ? null : before.entry;
+            versionsUnknown |= change.version() == Entry.UNKNOWN_VERSION;
             if (!follows(change, current)) {
                 PendingViolation violation = new PendingViolation(
                                 Stage.CONTINUITY,
@@ -318,12 +325,11 @@ final class ChangeLog {
                         : " (version=" + entry.version() + ", create_revision=" + entry.createRevision() + ")");
     }
 
-    private static boolean follows(Entry change, @Nullable Entry current) {
+    private boolean follows(Entry change, @Nullable Entry current) {
         if (change.deleted()) {
             return current != null;
         }
-        return current == null
-                ? change.version() == 1 && change.createRevision() == change.modRevision()
-                : change.version() == current.version() + 1 && change.createRevision() == current.createRevision();
+        return change.version() == nextVersion(current)
+                && change.createRevision() == (current == null ? change.modRevision() : current.createRevision());
     }
 }

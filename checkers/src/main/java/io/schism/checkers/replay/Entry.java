@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param modRevision the mod_revision
  * @param value the value, or null if the key was deleted
- * @param version the number of writes since the key was created, starting at 1; 0 for a deletion
+ * @param version the number of writes since the key was created, starting at 1, or {@link #UNKNOWN_VERSION};
+ *     0 for a deletion
  * @param createRevision the create_revision; 0 for a deletion
  * @param lease the ID of the attached lease, 0 for none, or {@link #UNKNOWN_LEASE}
  */
@@ -24,6 +25,9 @@ public record Entry(
         String key, long modRevision, @Nullable String value, long version, long createRevision, long lease) {
     /** The lease ID of an entry whose store does not report leases. */
     public static final long UNKNOWN_LEASE = -1;
+
+    /** The version of an entry whose store does not count versions. All entries of such a store must have it. */
+    public static final long UNKNOWN_VERSION = -1;
 
     private static final int MAX_DISPLAYED_LENGTH = 80;
 
@@ -115,7 +119,10 @@ public record Entry(
         if (deleted()) {
             return event() + " (mod_revision=" + modRevision + ")";
         }
-        List<String> fields = new ArrayList<>(List.of("mod_revision=" + modRevision, "version=" + version));
+        List<String> fields = new ArrayList<>(List.of("mod_revision=" + modRevision));
+        if (version != UNKNOWN_VERSION) {
+            fields.add("version=" + version);
+        }
         if (other != null && modRevision == other.modRevision && version == other.version) {
             fields.addAll(differences(other));
         }

@@ -114,7 +114,7 @@ final class Execution {
                 put.key(),
                 nextRevision,
                 put.value(),
-                before == null ? 1 : before.version() + 1,
+                log.nextVersion(before),
                 before == null ? nextRevision : before.createRevision(),
                 put.lease()));
     }

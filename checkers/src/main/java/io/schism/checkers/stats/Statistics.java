@@ -13,14 +13,18 @@ import io.schism.checkers.history.PendingInvocations;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the operations of each function by outcome, with latency quantiles of {@code ok} operations. The totals and
  * the throughput exclude {@linkplain OperationKind#BOOKKEEPING bookkeeping} operations, such as watch polls and
- * keep-alives. Also lists the {@link UnexpectedErrors}.
+ * keep-alives. Also lists the {@link UnexpectedErrors}, and the {@linkplain Operation#unsupported unsupported}
+ * requests, which no other count includes.
  *
  * <p>The verdict is {@code unknown} for a history without operations, and otherwise {@code valid}. Whether enough
  * operations succeeded is checked by {@link io.schism.checkers.liveness.Liveness}. Runs in one pass and ignores the
@@ -28,6 +32,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Statistics implements IncrementalChecker {
     private static final String NAME = "statistics";
+    private static final String UNSUPPORTED = "unsupported";
+    private static final int MAX_UNSUPPORTED_KINDS = 20;
+
+    /** Returns a note that lists the requests that the server of a run does not implement, or empty if there are none. */
+    public static Optional<String> untested(CheckResult run) {
+        return run.parts().stream()
+                .filter(part -> part.checker().equals(NAME))
+                .flatMap(part -> part.details().get(UNSUPPORTED) instanceof Map<?, ?> kinds
+                        ? Stream.of(kinds.keySet().stream().map(String::valueOf).collect(Collectors.joining("; ")))
+                        : Stream.empty())
+                .findFirst()
+                .map("not tested, because the server rejected them as unsupported: "::concat);
+    }
 
     @Override
     public String name() {
@@ -45,6 +62,7 @@ public final class Statistics implements IncrementalChecker {
         private final PendingInvocations pending = new PendingInvocations();
         private final UnexpectedErrors.Collector errors = new UnexpectedErrors.Collector();
         private final Map<String, Counts> byF = new TreeMap<>();
+        private final Map<String, Long> unsupported = new TreeMap<>();
         private long invocations;
         private long begin = Long.MAX_VALUE;
         private long end;
@@ -59,8 +77,20 @@ public final class Statistics implements IncrementalChecker {
             Operation invocation = pending.pair(operation);
             if (operation.type() == Operation.Type.INVOKE) {
                 invocations++;
+            } else if (operation.unsupported()) {
+                invocations--;
+                countUnsupported(operation);
             } else {
                 countsOf(invocation).completed(invocation, operation);
+            }
+        }
+
+        private void countUnsupported(Operation completion) {
+            // Leave out the error kind and the status code that precede the server's own words.
+            String error = UnexpectedErrors.message(completion).replaceFirst("^(unsupported: )?([A-Z_]+: )?", "");
+            String kind = completion.f() + " (" + error + ")";
+            if (unsupported.size() < MAX_UNSUPPORTED_KINDS || unsupported.containsKey(kind)) {
+                unsupported.merge(kind, 1L, Long::sum);
             }
         }
 
@@ -71,15 +101,24 @@ public final class Statistics implements IncrementalChecker {
 
         CheckResult finish() {
             if (invocations == 0) {
-                return CheckResult.unknown(NAME, "no operation was invoked, so nothing was tested");
+                return CheckResult.unknown(
+                        NAME,
+                        (unsupported.isEmpty()
+                                        ? "no operation was invoked"
+                                        : "the server implements none of the requests")
+                                + ", so nothing was tested");
             }
             pending.remaining().forEach(invocation -> countsOf(invocation).neverCompleted());
-            return result(byF, invocations, Math.max(0, end - begin) / 1e9, errors.result());
+            return result(byF, invocations, Math.max(0, end - begin) / 1e9, errors.result(), unsupported);
         }
     }
 
     private static CheckResult result(
-            Map<String, Counts> byF, long invocations, double seconds, UnexpectedErrors errors) {
+            Map<String, Counts> byF,
+            long invocations,
+            double seconds,
+            UnexpectedErrors errors,
+            Map<String, Long> unsupported) {
         Counts all = new Counts(false);
         byF.values().stream().filter(counts -> !counts.bookkeeping).forEach(all::add);
         long operations = all.ok() + all.fail() + all.indeterminate();
@@ -93,6 +132,9 @@ public final class Statistics implements IncrementalChecker {
         details.put("all", all.details());
         details.put("byF", kinds);
         details.put("unexpectedErrors", errors.details());
+        if (!unsupported.isEmpty()) {
+            details.put(UNSUPPORTED, unsupported);
+        }
         String summary = Formats.count(operations, "operation") + ": "
                 + String.format(
                         Locale.ROOT,

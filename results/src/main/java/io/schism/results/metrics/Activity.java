@@ -101,7 +101,7 @@ public record Activity(
             } else {
                 unexpected.accept(operation);
                 Operation invocation = pending.remove(operation.process());
-                if (invocation != null) {
+                if (invocation != null && !operation.unsupported()) {
                     add(new RecordedCall(invocation, operation));
                 }
             }

@@ -76,6 +76,8 @@ public final class StoreException extends RuntimeException {
         TOO_MANY_REQUESTS(ErrorKind.TOO_MANY_REQUESTS, true),
         /** The request was malformed. */
         INVALID_REQUEST(ErrorKind.INVALID_REQUEST, true),
+        /** The server does not implement this kind of request. The verdict lists it as not tested. */
+        UNSUPPORTED(ErrorKind.UNSUPPORTED, true),
         /** The requested lease or member does not exist. */
         NOT_FOUND(ErrorKind.NOT_FOUND, true),
         /** The requested revision has been compacted. */

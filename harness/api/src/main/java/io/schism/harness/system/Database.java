@@ -54,6 +54,7 @@ import java.util.Set;
  * <tr><td>{@link Upgrades}</td><td>rolling upgrades and downgrades</td></tr>
  * <tr><td>{@link FaultControls}</td><td>any other control, for the system's own faults</td></tr>
  * <tr><td>{@link StoreFeatures}</td><td>optional requests of the {@code store} workload</td></tr>
+ * <tr><td>{@link CapabilityProbe}</td><td>capabilities that only the running server can tell</td></tr>
  * <tr><td>{@link NodeRequirements}</td><td>more ports, staggered starts, limits on clock faults</td></tr>
  * <tr><td>{@link Lifecycle}</td><td>setup and cleanup around a run</td></tr>
  * </table>

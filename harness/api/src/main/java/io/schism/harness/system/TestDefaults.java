@@ -3,6 +3,7 @@ package io.schism.harness.system;
 import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A {@link DatabaseProvider} that changes the defaults of a run. Every method is optional. */
@@ -25,6 +26,24 @@ public interface TestDefaults {
     /** Returns the default of {@code --faults}; partitions, kills and pauses by default. */
     default String defaultFaults() {
         return "partition,kill,pause";
+    }
+
+    /**
+     * Returns the default of {@code --workload} under the given {@code --set} values. If empty, as by default, it is the
+     * first of the {@link SystemWorkloads#workloads}.
+     */
+    default Optional<String> defaultWorkload(Map<String, String> settings) {
+        return Optional.empty();
+    }
+
+    /** Returns whether {@code --faults} defaults to {@code targeted} instead of {@link #defaultFaults}. */
+    default boolean defaultsToTargetedFaults(Workload workload) {
+        return workload.defaultsToTargetedFaults();
+    }
+
+    /** Returns whether {@code nightly} tests this system if its matrix names none; true by default. */
+    default boolean inDefaultCampaign() {
+        return true;
     }
 
     /** Returns the fault variants that are injected only if requested by name, such as {@code partition:halves}. */

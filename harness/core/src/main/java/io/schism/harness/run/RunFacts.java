@@ -72,6 +72,16 @@ final class RunFacts {
         Database system = configuration.placement() == Placement.ENDPOINTS
                 ? ExternalCluster.attach(configuration, options)
                 : configuration.system().create(options);
+        requireCapabilities(workload, system);
+        if (configuration.soak().preload() > 0 && !system.capabilities().contains(KeyValue.class)) {
+            throw new IllegalArgumentException(
+                    "--preload writes keys and values, which " + system.name() + " does not support; omit it");
+        }
+        return system;
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the system lacks a capability that the workload needs. */
+    static void requireCapabilities(Workload workload, Database system) {
         String missingCapabilities = workload.requiredCapabilities().stream()
                 .filter(capability -> !system.capabilities().contains(capability))
                 .map(Class::getSimpleName)
@@ -80,11 +90,6 @@ final class RunFacts {
             throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
                     + ", which " + system.name() + " does not support; choose another --system or --workload");
         }
-        if (configuration.soak().preload() > 0 && !system.capabilities().contains(KeyValue.class)) {
-            throw new IllegalArgumentException(
-                    "--preload writes keys and values, which " + system.name() + " does not support; omit it");
-        }
-        return system;
     }
 
     /**

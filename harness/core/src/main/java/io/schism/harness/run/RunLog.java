@@ -10,6 +10,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Stalls;
+import io.schism.checkers.stats.Statistics;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
@@ -411,6 +412,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     RunOutcome conclude(CheckResult result, Function<RunRecord, Classification> recognition) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
+        Statistics.untested(result).ifPresent(this::note);
         addFinalNotes();
         return new RunConclusion(directory, finalInfo, recorder, activity, logFormat, notes).write(result, recognition);
     }

@@ -11,7 +11,6 @@ import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -246,7 +245,7 @@ public final class RunOptions {
         List<String> members = external ? endpoints : hosts;
         int count = nodes != null ? nodes : members.isEmpty() ? defaults.defaultNodeCount() : members.size();
         SessionWorkload selectedWorkload = selectedWorkload(type);
-        boolean targeted = !external && targeted(selectedWorkload);
+        boolean targeted = !external && targeted(defaults.defaultsToTargetedFaults(selectedWorkload));
         String defaultFaults = external ? ExternalCluster.FAULTS : defaults.defaultFaults();
         double defaultRate = external ? ExternalCluster.RATE : selectedWorkload.defaultRate();
         int processesPerNode = external
@@ -303,7 +302,10 @@ public final class RunOptions {
         if (customWorkload != null) {
             return customWorkload;
         }
-        return workload == null ? SystemWorkloads.of(type).workloads().get(0) : SystemWorkloads.named(type, workload);
+        return Optional.ofNullable(workload)
+                .or(() -> TestDefaults.of(type).defaultWorkload(settings))
+                .map(name -> SystemWorkloads.named(type, name))
+                .orElseGet(() -> SystemWorkloads.of(type).workloads().get(0));
     }
 
     /** Parses a concurrency such as {@code 7}, or {@code 3n} for three per node. */
@@ -322,7 +324,7 @@ public final class RunOptions {
      * Returns whether the run uses {@code --faults targeted}. Some workloads default to targeted faults, unless an
      * option configures random faults.
      */
-    private boolean targeted(Workload selectedWorkload) {
+    private boolean targeted(boolean byDefault) {
         boolean randomFaultsConfigured =
                 !profile.equals(Intensity.MEDIUM.id()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
         if (ScenarioScheduler.ID.equals(faults) && randomFaultsConfigured) {
@@ -331,9 +333,7 @@ public final class RunOptions {
                             + " --fault-interval and --keep-quorum");
         }
         return plan == null
-                && (faults == null
-                        ? selectedWorkload.defaultsToTargetedFaults() && !randomFaultsConfigured
-                        : faults.equals(ScenarioScheduler.ID));
+                && (faults == null ? byDefault && !randomFaultsConfigured : faults.equals(ScenarioScheduler.ID));
     }
 
     /**

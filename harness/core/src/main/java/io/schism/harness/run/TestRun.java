@@ -14,6 +14,8 @@ import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.Engine;
 import io.schism.harness.run.engine.EngineOptions;
 import io.schism.harness.run.replica.ReplicaWatch;
+import io.schism.harness.system.CapabilityProbe;
+import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.Leadership;
 import io.schism.harness.system.Lifecycle;
@@ -52,18 +54,18 @@ public final class TestRun {
      */
     private static final Duration CALL_GRACE = Duration.ofSeconds(2);
 
-    private static final Duration FINAL_READS_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
     private final RunConfiguration configuration;
     private final Consumer<String> progressLog;
     private final Workload workload;
-    private final WorkloadOptions options;
+    private WorkloadOptions options;
     private final Database system;
     private final boolean interactive;
     private final FaultPlanning planning;
     private final RunProgress progress = new RunProgress();
     private final FailFast failFast;
-    private final FinalPhaseFeed finalPhase;
+    private FinalPhaseFeed finalPhase;
     private final List<RunListener> listeners = new CopyOnWriteArrayList<>();
     private Preload preload = Preload.NONE;
     private @Nullable Checker replicaChecker;
@@ -157,6 +159,7 @@ public final class TestRun {
                 FaultPlanning.Faults faults = planning.faults(controls, system, progressLog);
                 environment.prepare(faults.needs());
                 startCluster(environment, directory);
+                Optional<String> unimplemented = probe(environment);
                 log = RunLog.open(
                         directory,
                         info,
@@ -168,6 +171,7 @@ public final class TestRun {
                                 listeners));
                 Lifecycle.of(system).onHistoryStart(log.nanos());
                 workload.untested(options).ifPresent(log::note);
+                unimplemented.ifPresent(log::note);
                 log.watchRoles(system, environment);
                 log.logFormat(LogFormat.of(configuration.system()));
                 JvmWatchdog watchdog = JvmWatchdog.start(
@@ -287,6 +291,24 @@ public final class TestRun {
         }
     }
 
+    /** Narrows the workload to what the running server implements, and returns a note that lists the rest. */
+    private Optional<String> probe(Environment environment) {
+        if (!(system instanceof CapabilityProbe probe)) {
+            return Optional.empty();
+        }
+        List<String> missing =
+                probe.probe(ClientContext.of(environment, environment.nodes().get(0), PROBE_TIMEOUT)
+                        .forWorkload(workload.name()));
+        RunFacts.requireCapabilities(workload, system);
+        options = RunFacts.workload(configuration, system);
+        FinalPhaseFeed narrowed = new FinalPhaseFeed(workload.finalPhase(options));
+        listeners.set(listeners.indexOf(finalPhase), narrowed);
+        finalPhase = narrowed;
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("not tested, because the server does not implement them: " + String.join(", ", missing));
+    }
+
     private void runWorkload(
             Environment environment,
             Controls controls,
@@ -348,13 +370,12 @@ public final class TestRun {
             progress.enter(Phase.FINAL_READS);
             log.catchUp();
             Generator finalReads = finalPhase.generator();
+            Duration timeout = workload.finalPhaseTimeout();
             long startNanos = System.nanoTime();
             verdict.phaseEnded(
-                    workloadEngine.run(Generators.timeLimit(FINAL_READS_TIMEOUT, finalReads)),
-                    progress,
-                    configuration.timeLimit());
-            if (System.nanoTime() - startNanos > FINAL_READS_TIMEOUT.toNanos()) {
-                log.note("the final reads did not finish within " + FINAL_READS_TIMEOUT.toSeconds() + " s");
+                    workloadEngine.run(Generators.timeLimit(timeout, finalReads)), progress, configuration.timeLimit());
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
+                log.note("the final reads did not finish within " + timeout.toSeconds() + " s");
             }
             if (replicas != null) {
                 replicas.conclude();

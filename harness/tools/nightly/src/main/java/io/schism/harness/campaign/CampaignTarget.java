@@ -225,7 +225,7 @@ record CampaignTarget(
         Plugins plugins = matrix.plugins();
         for (DatabaseProvider system : plugins.userSystems().isEmpty() ? plugins.systems() : plugins.userSystems()) {
             Binaries binaries = Binaries.of(system);
-            if (binaries.needsProgram()) {
+            if (binaries.needsProgram() || !TestDefaults.of(system).inDefaultCampaign()) {
                 continue;
             }
             if (binaries.programs().isEmpty()) {

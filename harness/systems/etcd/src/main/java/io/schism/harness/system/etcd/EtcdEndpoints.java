@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -117,6 +118,13 @@ final class EtcdEndpoints implements AutoCloseable {
                         KVGrpc.getRangeMethod(),
                         RangeRequest.newBuilder().setKey(Bytes.of(prefix)).build())
                 .getHeader();
+    }
+
+    /** Returns those of the parts of the API that a member lacks. Names only the run's prefix, and writes nothing. */
+    Set<OptionalApi> missing(Set<OptionalApi> parts, InetSocketAddress address, Duration timeout) {
+        try (PinnedChannel channel = open(address, timeout)) {
+            return OptionalApi.missing(parts, channel, prefix);
+        }
     }
 
     /** Returns whether a member serves a linearizable read. */

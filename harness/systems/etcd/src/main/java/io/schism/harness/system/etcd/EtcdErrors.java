@@ -23,17 +23,44 @@ final class EtcdErrors {
         if (status.getCode() == Status.Code.UNKNOWN && text.equals("channel closed")) {
             return Kind.UNAVAILABLE; // grpc-java's Netty transport reports a lost connection this way
         }
-        return switch (status.getCode()) {
+        return switch (status.getCode() == Status.Code.UNKNOWN ? codeOf(text) : status.getCode()) {
+            case UNIMPLEMENTED -> Kind.UNSUPPORTED;
             case DEADLINE_EXCEEDED -> Kind.TIMEOUT;
             case UNAVAILABLE -> text.equals("etcdserver: leader changed") ? Kind.LEADER_CHANGED : Kind.UNAVAILABLE;
             case RESOURCE_EXHAUSTED, UNKNOWN ->
                 text.equals("etcdserver: too many requests") ? Kind.TOO_MANY_REQUESTS : Kind.OTHER;
             case FAILED_PRECONDITION -> text.equals("etcdserver: not leader") ? Kind.NOT_LEADER : Kind.OTHER;
-            case INVALID_ARGUMENT -> Kind.INVALID_REQUEST;
+            case INVALID_ARGUMENT ->
+                text.startsWith("etcdserver: unsupported") ? Kind.UNSUPPORTED : Kind.INVALID_REQUEST;
             case OUT_OF_RANGE -> text.contains("compacted") ? Kind.COMPACTED : Kind.INVALID_REQUEST;
             case NOT_FOUND -> Kind.NOT_FOUND;
             case UNAUTHENTICATED, PERMISSION_DENIED -> Kind.REFUSED;
             default -> Kind.OTHER;
+        };
+    }
+
+    /**
+     * Restores the status code of an error that arrived as {@code UNKNOWN}. The gRPC proxy drops the code of every error
+     * (etcd #13409), and kine has none for the calls that it lacks.
+     */
+    private static Status.Code codeOf(String text) {
+        if (text.startsWith("etcdserver: request timed out")) {
+            return Status.Code.UNAVAILABLE;
+        }
+        return switch (text) {
+            case "etcdserver: leader changed", "etcdserver: no leader", "etcdserver: server stopped" ->
+                Status.Code.UNAVAILABLE;
+            case "etcdserver: not leader" -> Status.Code.FAILED_PRECONDITION;
+            case "etcdserver: requested lease not found" -> Status.Code.NOT_FOUND;
+            case "etcdserver: mvcc: required revision has been compacted",
+                    "etcdserver: mvcc: required revision is a future revision" -> Status.Code.OUT_OF_RANGE;
+            case "etcdserver: duplicate key given in txn request",
+                    "etcdserver: too many operations in txn request",
+                    "etcdserver: request is too large",
+                    "etcdserver: key not found" -> Status.Code.INVALID_ARGUMENT;
+            case "etcdserver: permission denied" -> Status.Code.PERMISSION_DENIED;
+            case "context deadline exceeded" -> Status.Code.DEADLINE_EXCEEDED;
+            default -> text.matches("[a-z ]+ is not supported") ? Status.Code.UNIMPLEMENTED : Status.Code.UNKNOWN;
         };
     }
 }

@@ -1,9 +1,7 @@
 package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.EnvironmentException;
-import io.schism.harness.environment.ScratchFiles;
 import io.schism.harness.system.ReleaseFetcher;
-import io.schism.nemesis.DirectoryTree;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -66,10 +64,10 @@ public final class EtcdFetcher implements ReleaseFetcher {
         }
         Optional<URI> base = mirror.map(uri -> URI.create(uri.toString().replaceFirst("/*$", "/")));
         try (Staging staging = new Staging(releases.directory())) {
-            String version = selector.matches(FULL) ? selector : latest(selector, base, staging.directory, progress);
+            String version = selector.matches(FULL) ? selector : latest(selector, base, staging.directory(), progress);
             if (!releases.versions().contains(version)) {
-                obtain(version, base.orElse(RELEASES), staging.directory, progress);
-                install(version, staging.directory);
+                obtain(version, base.orElse(RELEASES), staging.directory(), progress);
+                install(version, staging.directory());
             }
             return installed(version);
         } catch (IOException e) {
@@ -160,43 +158,5 @@ public final class EtcdFetcher implements ReleaseFetcher {
 
     private interface Listing {
         String read() throws IOException;
-    }
-
-    /**
-     * A temporary directory inside the cache, from which files can be moved atomically. It is removed on close or when
-     * the JVM is terminated, and after {@code kill -9} by the next fetch.
-     */
-    private static final class Staging implements AutoCloseable {
-        private final Path directory;
-        private final Thread onTermination = new Thread(this::abort, "schism-fetch-cleanup");
-
-        Staging(Path cache) throws IOException {
-            ScratchFiles.removeOrphans(Files.createDirectories(cache));
-            directory = ScratchFiles.directory(cache, "fetch");
-            Runtime.getRuntime().addShutdownHook(onTermination);
-        }
-
-        private void abort() {
-            ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
-            remove();
-        }
-
-        private void remove() {
-            try {
-                DirectoryTree.remove(directory);
-            } catch (IOException e) {
-                // The next fetch removes it.
-            }
-        }
-
-        @Override
-        public void close() {
-            remove();
-            try {
-                Runtime.getRuntime().removeShutdownHook(onTermination);
-            } catch (IllegalStateException terminating) {
-                // The hook is already running.
-            }
-        }
     }
 }

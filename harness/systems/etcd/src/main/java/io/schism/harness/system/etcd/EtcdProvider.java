@@ -153,6 +153,11 @@ public final class EtcdProvider
         if (!settings.get(EtcdSettings.API_SERVER).isEmpty()) {
             checkForApiServers(options.workload(), release.version());
         }
+        if (settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
+                && release.image().isPresent()) {
+            throw new IllegalArgumentException("--set proxy=grpc runs etcd on this machine, so it cannot use the image "
+                    + release.image().get() + "; select a local binary with --binary");
+        }
         return new EtcdSystem(release, settings, options.versionsChange());
     }
 
@@ -192,6 +197,12 @@ public final class EtcdProvider
         return workload instanceof StoreWorkload
                 ? 4 * workload.defaultProcessesPerNode()
                 : workload.defaultProcessesPerNode();
+    }
+
+    /** Selects {@code store} for the proxy, which merges watches and caches reads; a register exercises neither. */
+    @Override
+    public Optional<String> defaultWorkload(Map<String, String> settings) {
+        return "grpc".equals(settings.get(EtcdSettings.PROXY.name())) ? Optional.of("store") : Optional.empty();
     }
 
     @Override

@@ -37,9 +37,14 @@ public final class EtcdReleases {
         if (!override.isEmpty()) {
             return Path.of(override);
         }
+        return cache(environment).resolve("etcd");
+    }
+
+    /** Returns Schism's directory in the user's cache. */
+    static Path cache(Map<String, String> environment) {
         String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
         Path base = cache.isEmpty() ? Path.of(System.getProperty("user.home", "."), ".cache") : Path.of(cache);
-        return base.resolve("schism").resolve("etcd");
+        return base.resolve("schism");
     }
 
     /** Returns whether a binary exists, given its path or its name on the PATH. */

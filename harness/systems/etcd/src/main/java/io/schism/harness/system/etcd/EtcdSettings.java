@@ -81,6 +81,11 @@ final class EtcdSettings {
             "api-server",
             "",
             "Path of a `kube-apiserver` binary for the `kubernetes` workload. One API server runs in front of each member, and clients connect to the API servers.");
+    static final Parameter<Proxy> PROXY = Parameter.choice(
+            "proxy",
+            Proxy.NONE,
+            "With `grpc`, an `etcd grpc-proxy` runs in front of each member, clients connect to the proxies, and the default"
+                    + " workload is `store`.");
     static final Parameter<String> PREFIX = Parameter.text(
             "prefix",
             "/schism/",
@@ -102,6 +107,7 @@ final class EtcdSettings {
             VERIFY,
             FLAG,
             API_SERVER,
+            PROXY,
             PREFIX);
 
     private EtcdSettings() {}
@@ -115,6 +121,11 @@ final class EtcdSettings {
         AS_RELEASED,
         ON,
         OFF
+    }
+
+    enum Proxy {
+        NONE,
+        GRPC
     }
 
     enum Tls {
@@ -160,6 +171,13 @@ final class EtcdSettings {
         if (!settings.get(API_SERVER).isEmpty() && (settings.get(CLIENT) != Client.PINNED || !defaultReadAndTls)) {
             throw new IllegalArgumentException(
                     "--set api-server cannot be combined with --set read, tls or client; remove those settings");
+        }
+        if (settings.get(PROXY) == Proxy.GRPC
+                && (settings.get(TLS) != Tls.NONE
+                        || settings.get(CLIENT) != Client.PINNED
+                        || !settings.get(API_SERVER).isEmpty())) {
+            throw new IllegalArgumentException(
+                    "--set proxy=grpc cannot be combined with --set tls, client or api-server; remove those settings");
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;

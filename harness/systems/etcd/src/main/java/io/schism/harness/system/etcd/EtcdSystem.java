@@ -7,6 +7,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.Administration;
+import io.schism.harness.system.CapabilityProbe;
 import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.CompositeSession;
 import io.schism.harness.system.DataLayout;
@@ -90,6 +91,7 @@ final class EtcdSystem
                 NodeRequirements,
                 Lifecycle,
                 StoreFeatures,
+                CapabilityProbe,
                 Membership,
                 Administration,
                 Snapshots,
@@ -127,12 +129,14 @@ final class EtcdSystem
     private final Set<EtcdIssue> checkedIssues;
     /** The newest version that any member may run during this run. */
     private final EtcdVersion newest;
-    /** The oldest version that any member may run during this run. */
-    private final EtcdVersion oldest;
+    /** What the {@link #probe} found the server to lack. */
+    private volatile Set<OptionalApi> missing = Set.of();
+
+    private final Optional<GrpcProxies> proxies;
 
     /** The {@code kube-apiserver} binary, if Kubernetes API servers run in front of the members. */
     private final Optional<Path> apiServer;
-    /** The directory for the logs of the Kubernetes API servers, set by {@link #prepare}. */
+    /** The directory for the logs of the proxies and Kubernetes API servers, set by {@link #prepare}. */
     private volatile Path logs = Path.of("nodes");
 
     private @Nullable ApiServers apiServers;
@@ -166,7 +170,9 @@ final class EtcdSystem
         List<EtcdVersion> versions = Stream.concat(Stream.of(release.version()), other.stream())
                 .sorted()
                 .toList();
-        this.oldest = versions.get(0);
+        this.proxies = settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
+                ? Optional.of(new GrpcProxies(release.program()))
+                : Optional.empty();
         this.newest = versions.get(versions.size() - 1);
     }
 
@@ -309,6 +315,7 @@ final class EtcdSystem
         return operator(environment)
                         .query(node, deadline, EtcdMembers::revision)
                         .isPresent()
+                && proxies.map(all -> all.ready(context, logs)).orElse(true)
                 && apiServer
                         .map(program -> apiServers(program, environment).ready(node, deadline))
                         .orElse(true);
@@ -344,11 +351,12 @@ final class EtcdSystem
 
     @Override
     public synchronized Optional<String> fatalError(Node node) {
-        return apiServers == null ? Optional.empty() : apiServers.fatalError(node);
+        return apiServers == null ? proxies.flatMap(all -> all.fatalError(node)) : apiServers.fatalError(node);
     }
 
     @Override
     public synchronized List<Checker> finish() {
+        proxies.ifPresent(GrpcProxies::close);
         if (apiServers != null) {
             apiServers.close();
         }
@@ -393,7 +401,7 @@ final class EtcdSystem
                 leases,
                 new EtcdWatches(channel),
                 new EtcdReplica(channel, address, certificates.map(EtcdCertificates::socketFactory))));
-        if (oldest.atLeast(3, 7)) {
+        if (!missing.contains(OptionalApi.RANGE_STREAM)) {
             abilities.add(new RangeStream(channel));
         }
         return new CompositeSession(channel::close, abilities.toArray());
@@ -421,10 +429,29 @@ final class EtcdSystem
             return Set.of(KeyValue.class, Transactions.class);
         }
         Set<Class<?>> abilities = new HashSet<>(CAPABILITIES);
-        if (oldest.atLeast(3, 7)) {
-            abilities.add(StreamedRanges.class);
+        abilities.add(StreamedRanges.class);
+        return OptionalApi.without(missing, abilities);
+    }
+
+    @Override
+    public List<String> probe(ClientContext context) {
+        if (apiServer.isPresent()) {
+            return List.of();
         }
-        return abilities;
+        try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
+            missing = OptionalApi.missing(OptionalApi.usedBy(context.workload().orElse("")), channel, "probe");
+        }
+        if (missing.contains(OptionalApi.PROGRESS)) {
+            checkedIssues.remove(EtcdIssue.PROGRESS);
+        }
+        return OptionalApi.describe(missing);
+    }
+
+    /** Returns where a client connects: a workload to the node's proxy, if it has one, and the harness to the node. */
+    private InetSocketAddress clientAddress(ClientContext context) {
+        return proxies.filter(any -> context.workload().isPresent())
+                .map(all -> all.address(context))
+                .orElse(context.address());
     }
 
     /** Connects a workload through the client that the settings select. The harness always probes members directly. */
@@ -438,7 +465,7 @@ final class EtcdSystem
         }
         Client client = settings.get(EtcdSettings.CLIENT);
         if (context.workload().isEmpty() || client == Client.PINNED) {
-            return pinnedSession(context.address(), context.timeout());
+            return pinnedSession(clientAddress(context), context.timeout());
         }
         List<InetSocketAddress> addresses =
                 environment.nodes().stream().map(environment::clientAddress).toList();

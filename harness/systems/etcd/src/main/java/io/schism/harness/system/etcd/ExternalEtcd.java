@@ -13,6 +13,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.LaunchSpec;
 import io.schism.harness.environment.NodeConfig;
+import io.schism.harness.system.CapabilityProbe;
 import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.CompositeSession;
 import io.schism.harness.system.Database;
@@ -55,7 +56,7 @@ import java.util.stream.Collectors;
  * A running etcd cluster that has other users. Workloads reach it only through a {@link Sandbox}. Sessions offer no
  * {@link Replica}, because a state hash makes a member read all foreign data.
  */
-final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, StoreFeatures {
+final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, StoreFeatures, CapabilityProbe {
     /** The workloads that send modest load, and whose checkers tolerate foreign writes and compactions. */
     static final List<String> WORKLOADS = List.of(
             "register", "store", "versioned-register", "append", "wr", "set", "counter", "bank", "queue", "watch");
@@ -81,6 +82,7 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
     private final Sandbox sandbox;
     private final List<StatusResponse> statuses;
     private final Set<EtcdIssue> checkedIssues = EnumSet.of(EtcdIssue.PROGRESS, EtcdIssue.FUTURE_WATCHES);
+    private volatile Set<OptionalApi> missing = Set.of();
     private volatile boolean used;
 
     /** Implements {@link io.schism.harness.system.Attachable#attach}, given the environment variables. */
@@ -223,7 +225,24 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
     public Set<Class<?>> capabilities() {
         Set<Class<?>> capabilities = new HashSet<>(EtcdSystem.CAPABILITIES);
         capabilities.remove(Replica.class);
-        return capabilities;
+        return OptionalApi.without(missing, capabilities);
+    }
+
+    /** Probes under the run's prefix, and refuses a server from which the run could not remove its keys. */
+    @Override
+    public List<String> probe(ClientContext context) {
+        Set<OptionalApi> parts = OptionalApi.usedBy(context.workload().orElse(""));
+        parts.add(OptionalApi.DELETE_RANGE);
+        missing = cluster.missing(parts, context.address(), context.timeout());
+        if (missing.contains(OptionalApi.DELETE_RANGE)) {
+            throw new IllegalArgumentException("--endpoints " + endpoints.get(0)
+                    + " does not implement DeleteRange, so the run could not remove its keys; nothing was written;"
+                    + " let Schism start such a server with --system kine or --system etcd-api");
+        }
+        if (missing.contains(OptionalApi.PROGRESS)) {
+            checkedIssues.remove(EtcdIssue.PROGRESS);
+        }
+        return OptionalApi.describe(missing);
     }
 
     @Override

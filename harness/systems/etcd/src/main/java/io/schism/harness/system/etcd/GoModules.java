@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Lists and builds etcd 3.5 and later from its Go modules. Go honors the user's {@code GOPROXY} and verifies the modules
+ * Lists and builds etcd 3.5 and later, and kine, from their Go modules. Go honors the user's {@code GOPROXY} and verifies the modules
  * against its checksum database. Immutable.
  */
 final class GoModules {
@@ -30,9 +30,14 @@ final class GoModules {
         this.searchPath = searchPath;
     }
 
-    /** Returns text that names all published versions. */
+    /** Returns text that names all published versions of etcd. */
     String versions(Path directory) throws IOException {
-        return go(directory, LIST_TIMEOUT, "list", "-m", "-versions", SERVER);
+        return versions(SERVER, directory);
+    }
+
+    /** Returns text that names all published versions of a module. */
+    String versions(String module, Path directory) throws IOException {
+        return go(directory, LIST_TIMEOUT, "list", "-m", "-versions", module);
     }
 
     /** Builds {@link EtcdFetcher#PROGRAMS} in the given directory. */
@@ -40,10 +45,16 @@ final class GoModules {
         if (!EtcdVersion.tryParse(version).orElseThrow().atLeast(3, 5)) {
             throw new IOException("releases before 3.5 are not published as Go modules");
         }
-        String at = "@v" + version;
-        go(directory, BUILD_TIMEOUT, "get", SERVER + at, ETCDCTL + at, ETCDUTL + at);
-        go(directory, BUILD_TIMEOUT, "build", "-trimpath", "-ldflags=-s -w", "-o", ".", SERVER, ETCDCTL, ETCDUTL);
+        build(version, directory, "", SERVER, ETCDCTL, ETCDUTL);
         Files.move(directory.resolve("server"), directory.resolve(EtcdRelease.PROGRAM));
+    }
+
+    /** Builds the main package of each module in the given directory, with additional flags for the linker. */
+    void build(String version, Path directory, String linkerFlags, String... modules) throws IOException {
+        Stream<String> pinned = Stream.of(modules).map(module -> module + "@v" + version);
+        go(directory, BUILD_TIMEOUT, Stream.concat(Stream.of("get"), pinned).toArray(String[]::new));
+        Stream<String> build = Stream.of("build", "-trimpath", ("-ldflags=-s -w " + linkerFlags).strip(), "-o", ".");
+        go(directory, BUILD_TIMEOUT, Stream.concat(build, Stream.of(modules)).toArray(String[]::new));
     }
 
     private String go(Path directory, Duration timeout, String... arguments) throws IOException {

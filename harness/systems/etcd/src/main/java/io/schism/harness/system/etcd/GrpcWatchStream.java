@@ -158,6 +158,9 @@ final class GrpcWatchStream implements AutoCloseable {
             return new StoreException(
                     Kind.COMPACTED, "revisions before " + message.getCompactRevision() + " have been compacted", null);
         }
+        if (message.getCancelReason().endsWith("required revision is a future revision")) {
+            return new StoreException(Kind.UNSUPPORTED, "watch from a future revision", null); // etcd would wait
+        }
         return new StoreException(Kind.OTHER, "the watch was cancelled: " + message.getCancelReason(), null);
     }
 

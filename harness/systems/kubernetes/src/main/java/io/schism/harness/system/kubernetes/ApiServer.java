@@ -2,17 +2,14 @@ package io.schism.harness.system.kubernetes;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
-import io.schism.harness.environment.process.LineProcess;
-import io.schism.harness.environment.process.Shell;
+import io.schism.harness.environment.process.RestartingProcess;
 import io.schism.harness.system.CompositeSession;
 import io.schism.harness.system.channel.CertificateAuthority;
 import io.schism.harness.system.channel.CertificateAuthority.Identity;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -22,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * One Kubernetes API server on loopback, in front of one etcd member. If the server exits, it is restarted after a
@@ -31,32 +27,9 @@ import java.util.stream.Stream;
  */
 final class ApiServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    private static final String EXIT_MARKER = "the API server exited";
-    /** A server that exits this many times without ever becoming ready is considered broken. */
-    private static final int MAX_EXITS = 3;
-    /**
-     * The shell script that restarts the server whenever it exits, until stdin closes. The shell leads a process group,
-     * so the last line kills the shell, the restart loop and the server.
-     */
-    private static final String SCRIPT = """
-            dir=$1 log=$2
-            shift 2
-            while :; do
-              "$@" </dev/null &
-              echo $! >"$dir/pid"
-              wait $!
-              echo "%s with status $?"
-              sleep 1
-            done >>"$log" 2>&1 &
-            while read -r line; do :; done
-            rm -rf "$dir"
-            kill -KILL 0
-            """.formatted(EXIT_MARKER);
 
-    private final LineProcess process;
+    private final RestartingProcess process;
     private final Path log;
-    private final Path pidFile;
     private final URI address;
     private final HttpClient http;
     private final String token = UUID.randomUUID().toString();
@@ -72,30 +45,23 @@ final class ApiServer implements AutoCloseable {
      */
     ApiServer(Path program, InetSocketAddress member, Path log, List<String> flags) {
         this.log = log;
-        Shell shell = Shell.ofThisMachine();
-        if (!shell.usesProcessGroups()) {
-            throw new EnvironmentException("API servers need setsid (Debian: apt-get install util-linux)");
-        }
         CertificateAuthority authority = CertificateAuthority.create();
         Identity identity = authority.issue("api-server", List.of(HOST));
         try {
-            int port = freePort();
+            int port = RestartingProcess.freePort();
             this.address = URI.create("https://" + HOST + ":" + port);
             this.http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .proxy(HttpClient.Builder.NO_PROXY)
                     .sslContext(authority.context(Optional.empty()))
                     .build();
-            Files.createDirectories(log.getParent());
             Path directory = ScratchFiles.directory("api"); // accessible only to its owner
-            this.pidFile = directory.resolve("pid");
             String certificate = Files.writeString(directory.resolve("server.pem"), identity.certificatePem())
                     .toString();
             String key = Files.writeString(directory.resolve("key.pem"), identity.keyPem())
                     .toString();
             Path tokens = Files.writeString(directory.resolve("tokens.csv"), token + ",schism,1,\"system:masters\"\n");
-            List<String> command = new ArrayList<>(
-                    List.of("schism-api-server", directory.toString(), log.toString(), program.toString()));
+            List<String> command = new ArrayList<>(List.of(program.toString()));
             command.addAll(List.of(
                     "--etcd-servers=http://" + member.getAddress().getHostAddress() + ":" + member.getPort(),
                     "--bind-address=" + HOST,
@@ -114,17 +80,9 @@ final class ApiServer implements AutoCloseable {
                     "--disable-admission-plugins=ServiceAccount,NamespaceLifecycle",
                     "--profiling=false"));
             command.addAll(flags);
-            ProcessBuilder builder = shell.prepare(SCRIPT, command).redirectError(ProcessBuilder.Redirect.DISCARD);
-            Shell.withoutProxies(builder.environment());
-            this.process = new LineProcess(builder);
+            this.process = new RestartingProcess("schism-api-server", command, directory, log);
         } catch (IOException e) {
             throw new EnvironmentException("cannot start " + program + " (" + e.getMessage() + ")", e);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-            return probe.getLocalPort();
         }
     }
 
@@ -141,27 +99,14 @@ final class ApiServer implements AutoCloseable {
 
     /** Returns a one-line reason if the server will never become ready, otherwise empty. */
     Optional<String> fatalError() {
-        if (wasReady) {
-            return Optional.empty();
-        }
-        try (Stream<String> lines = Files.lines(log)) {
-            return lines.filter(line -> line.startsWith(EXIT_MARKER)).count() < MAX_EXITS
-                    ? Optional.empty()
-                    : Optional.of("the API server keeps exiting; see " + log);
-        } catch (IOException e) {
-            return Optional.empty(); // there is no log yet
-        }
+        return !wasReady && process.keepsExiting()
+                ? Optional.of("the API server keeps exiting; see " + log)
+                : Optional.empty();
     }
 
     /** Returns the PID of the most recently started process, or empty while one is starting. */
     Optional<Long> pid() {
-        try {
-            return Optional.of(Files.readString(pidFile).strip())
-                    .filter(pid -> !pid.isEmpty())
-                    .map(Long::valueOf);
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        return process.pid();
     }
 
     Session session(Duration timeout) {
@@ -174,6 +119,6 @@ final class ApiServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.stop(STOP_TIMEOUT);
+        process.close();
     }
 }

@@ -1,0 +1,44 @@
+package io.schism.harness.system.etcd;
+
+import io.schism.harness.system.Binaries;
+import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.Documented;
+import io.schism.harness.system.TestDefaults;
+import io.schism.workloads.Workload;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The defaults that all servers other than etcd share: one node, the {@code store} workload, kills and pauses. */
+abstract class CompatibleProvider implements DatabaseProvider, Documented, TestDefaults, Binaries {
+    @Override
+    public Set<Class<?>> defaultCapabilities() {
+        return CompatibleServer.possibleCapabilities();
+    }
+
+    @Override
+    public int defaultNodeCount() {
+        return 1;
+    }
+
+    @Override
+    public Optional<String> defaultWorkload(Map<String, String> settings) {
+        return Optional.of("store");
+    }
+
+    @Override
+    public String defaultFaults() {
+        return "kill,pause";
+    }
+
+    /** Returns false, because the scenarios are made for Raft clusters. */
+    @Override
+    public boolean defaultsToTargetedFaults(Workload workload) {
+        return false;
+    }
+
+    @Override
+    public boolean inDefaultCampaign() {
+        return false;
+    }
+}
