@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.Revision.Vote;
@@ -210,6 +211,7 @@ final class ChangeLog {
         while (next < all.size() && all.get(next).modRevision() <= floor) {
             next++;
         }
+        List<Revision> omitted = new ArrayList<>();
         for (long number = Math.max(from, floor + 1); number <= to; number++) {
             int begin = next;
             while (next < all.size() && all.get(next).modRevision() == number) {
@@ -218,11 +220,37 @@ final class ChangeLog {
             Revision revision = revisions.get(number);
             if (revision == null) {
                 revisions.put(number, new Revision(number, all.subList(begin, next), poll));
+            } else if (begin == next && !revision.changes().isEmpty()) {
+                omitted.add(revision);
             } else if (revision.vote(all.subList(begin, next), poll)) {
                 violations.markViolated(); // Described later, when all watches have delivered the revision.
             }
         }
+        if (omitted.size() > 1) {
+            violations.add(missedEvents(poll, omitted));
+        } else if (omitted.size() == 1 && omitted.get(0).vote(List.of(), poll)) {
+            violations.markViolated();
+        }
         requireState(from - 1);
+    }
+
+    /** Describes a gap in a watch as one violation, however many revisions it spans. */
+    private static PendingViolation missedEvents(Call poll, List<Revision> omitted) {
+        Operation completion = poll.completion();
+        Revision first = omitted.get(0);
+        long last = omitted.get(omitted.size() - 1).number();
+        return new PendingViolation(
+                        Stage.DIVERGENCE,
+                        first.number(),
+                        "missed-events",
+                        "Missed events: a watch " + completion.origin() + " skipped "
+                                + Formats.count(omitted.size(), "revision") + " from " + first.number() + " to " + last
+                                + " without an error" + Witnesses.time(completion) + "; for the first, "
+                                + first.describeDelivery(first.changes()))
+                .withDetail("revision", first.number())
+                .withDetail("failing", completion.index())
+                .withResponse(first.delivery(), first.number())
+                .withResponse(poll, last + 1);
     }
 
     /** Returns the revision after the end if a watch has delivered it, otherwise null. */

@@ -56,6 +56,7 @@ final class Pass {
     private final LeaseCheck leases;
     private final ChangeSources sources;
     private final WatchCheck watches;
+    private final StuckWatches stuckWatches;
     private final ResponseCheck responses;
     private final WatchProgress watchProgress = new WatchProgress();
 
@@ -110,6 +111,7 @@ final class Pass {
         this.responses = new ResponseCheck(log, writes, leases, violations);
         this.sources = new ChangeSources(log, writes, leases, violations, meter);
         this.watches = new WatchCheck(log, violations);
+        this.stuckWatches = new StuckWatches(violations);
     }
 
     void accept(Operation operation) {
@@ -123,6 +125,7 @@ final class Pass {
             meter.work(WORK_PER_OPERATION);
             if (!operation.ofClient()) {
                 leases.fault(operation);
+                stuckWatches.fault();
             } else if (operation.type() == Operation.Type.INVOKE) {
                 invoked(operation);
             } else {
@@ -204,7 +207,7 @@ final class Pass {
         try {
             Fields fields = Fields.of(invocation.value());
             long until = fields.number("until", 0);
-            if (until > 0) {
+            if (until > 0 && fields.get("key") == null) {
                 watchProgress.require(fields.number("node", 0), until);
             }
         } catch (IllegalArgumentException e) {
@@ -229,6 +232,7 @@ final class Pass {
         if (call.wellFormed() && !stalled) {
             writes.completed(call, response);
             leases.completed(call, response);
+            stuckWatches.completed(call, completion, response);
         }
         if (response == null) {
             continuations.remove(completion.process());
@@ -262,7 +266,7 @@ final class Pass {
     }
 
     private void delivered(Call poll, Changes watch, WatchResponse response) {
-        if (watch.until() > 0) {
+        if (watch.until() > 0 && watch.watched() == null) {
             watchProgress.advance(watch.node(), response.revision());
         }
         List<Entry> changes = response.changes();

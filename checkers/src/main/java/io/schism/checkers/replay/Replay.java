@@ -15,7 +15,9 @@ import java.time.Duration;
  *
  * <ul>
  *   <li>The log: members agree, events are ordered, and versions are consecutive ({@code watches-diverged},
- *       {@code events-out-of-order}, {@code missing-event}).
+ *       {@code events-out-of-order}, {@code missing-event}, {@code missed-events}).
+ *   <li>Watches that wait for a revision: events and progress reach it while the node serves reads
+ *       ({@code watch-stuck}, {@code progress-stuck}, {@code watch-cancelled-wrongly}).
  *   <li>Watches of some keys: their events and prev_kv match the log ({@code wrong-event}).
  *   <li>Responses: each matches the state at its revision ({@code wrong-response}).
  *   <li>Writes: an acknowledged write appears completely at its revision ({@code lost-write}), and every change belongs
@@ -55,6 +57,18 @@ public final class Replay implements IncrementalChecker {
      * not read or watch older revisions, because the history then has to be checked again with a larger window.
      */
     public static final int WINDOW_REVISIONS = 10_000;
+
+    /**
+     * The name of an optional field in the response of a watch poll that waits for a revision: the revision of the last
+     * progress notification, if it is lower.
+     */
+    public static final String NOTIFIED = "notified";
+
+    /** How long progress notifications may stay below a revision that their node returns to reads. */
+    public static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How long a watch of all keys may stay silent below a revision that its node returns to reads. */
+    public static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
 
     static final String NAME = "replay";
 

@@ -166,10 +166,18 @@ final class ResponseCheck {
         }
     }
 
-    /** Checks that a write is the only one acknowledged at its revision, and that it made the changes in the log. */
+    /**
+     * Checks that a write made the changes in the log, and that it is the only one at its revision. A write that
+     * changed nothing and merely returned the current revision is lost. It does not use that revision again, which a
+     * store does if it applies both writes or if it has gone back to an earlier revision.
+     */
     private void acknowledged(Call call, Revision revision, List<Entry> effect) {
         Call first = writes.acknowledgedAt(revision.number());
-        if (first != null && !first.equals(call)) {
+        boolean applied = effect.equals(revision.changes());
+        if (first != null
+                && !first.equals(call)
+                && (call.known() > revision.number()
+                        || (applied && (first.equals(revision.appliedBy()) || call.known() == revision.number())))) {
             violations.add(PendingViolation.of(
                             "revision-used-twice",
                             call,
@@ -180,8 +188,8 @@ final class ResponseCheck {
                     .withCall(first));
             return;
         }
-        revision.attributeTo(call);
-        if (!effect.equals(revision.changes())) {
+        revision.acknowledge(call, applied);
+        if (!applied) {
             violations.add(PendingViolation.of(
                             "lost-write",
                             call,

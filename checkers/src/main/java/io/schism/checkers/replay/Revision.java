@@ -15,6 +15,7 @@ final class Revision {
     private long replayedIndex;
     private long replayedTime;
     private @Nullable Call writer;
+    private boolean applied;
 
     /** One version of the revision's changes, with the first watch poll that delivered it. */
     static final class Vote {
@@ -101,6 +102,19 @@ final class Revision {
     /** Returns the request that made this revision, or null if none is known. */
     @Nullable Call writer() {
         return writer;
+    }
+
+    /** Returns the acknowledged request whose effect is exactly the {@link #changes}, or null. */
+    @Nullable Call appliedBy() {
+        return applied ? writer : null;
+    }
+
+    /** Records a request that was acknowledged at this revision, and whether its effect is exactly the changes. */
+    void acknowledge(Call call, boolean matches) {
+        if (matches || writer == null) {
+            writer = call;
+            applied = matches;
+        }
     }
 
     void attributeTo(Call call) {

@@ -81,37 +81,46 @@ final class FinalWatchGenerator implements Generator {
         this.notBefore = notBefore;
     }
 
-    /** Returns a final phase that tracks the revision up to which the main phase's watches delivered every event. */
-    static FinalPhase phase(int nodes, StoreCapabilities store) {
-        return new FinalPhase() {
-            private final Map<Integer, Changes> polls = new HashMap<>();
-            private long observedRevision;
+    /** A final phase that tracks the revision up to which the main phase's watches delivered every event. */
+    static final class Phase implements FinalPhase {
+        private final int nodes;
+        private final StoreCapabilities store;
+        private final Map<Integer, Changes> polls = new HashMap<>();
+        private long observedRevision;
 
-            @Override
-            public void accept(Operation operation) {
-                if (!operation.f().equals("changes")) {
-                    return;
-                }
-                if (operation.type() == Operation.Type.INVOKE) {
-                    polls.put(operation.process(), (Changes) StoreRequest.of(operation.f(), operation.value()));
-                    return;
-                }
-                Changes request = polls.remove(operation.process());
-                if (request != null
-                        && request.watched() == null
-                        && request.from() <= observedRevision + 1
-                        && operation.type() == Operation.Type.OK) {
-                    observedRevision = Math.max(
-                            observedRevision,
-                            StoreResponse.of(request, operation.value()).revision());
-                }
-            }
+        Phase(int nodes, StoreCapabilities store) {
+            this.nodes = nodes;
+            this.store = store;
+        }
 
-            @Override
-            public Generator generator() {
-                return new FinalWatchGenerator(nodes, store, observedRevision);
+        long observedRevision() {
+            return observedRevision;
+        }
+
+        @Override
+        public void accept(Operation operation) {
+            if (!operation.f().equals("changes")) {
+                return;
             }
-        };
+            if (operation.type() == Operation.Type.INVOKE) {
+                polls.put(operation.process(), (Changes) StoreRequest.of(operation.f(), operation.value()));
+                return;
+            }
+            Changes request = polls.remove(operation.process());
+            if (request != null
+                    && request.watched() == null
+                    && request.from() <= observedRevision + 1
+                    && operation.type() == Operation.Type.OK) {
+                observedRevision = Math.max(
+                        observedRevision,
+                        StoreResponse.of(request, operation.value()).revision());
+            }
+        }
+
+        @Override
+        public Generator generator() {
+            return new FinalWatchGenerator(nodes, store, observedRevision);
+        }
     }
 
     @Override

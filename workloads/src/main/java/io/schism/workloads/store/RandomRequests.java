@@ -62,7 +62,7 @@ final class RandomRequests {
                     random.nextInt(5) == 0 ? smallRange(key) : KeyRange.one(KnownState.key(key)),
                     random.nextInt(3) == 0);
         }
-        return txn();
+        return draw < 15 ? GuardedWrites.next(known, key, random) : txn();
     }
 
     /** Returns a transaction that may write. */

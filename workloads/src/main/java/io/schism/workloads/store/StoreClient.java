@@ -2,6 +2,7 @@ package io.schism.workloads.store;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
@@ -15,7 +16,9 @@ import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.client.WatchableStore.WatchStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +57,7 @@ final class StoreClient implements Client {
         List<Entry> changes = new ArrayList<>();
         List<Entry> previous = new ArrayList<>();
         long revision = request.from() - 1;
+        long notified = 0;
         try {
             WatchStream open = open(request);
             long deadline = System.nanoTime() + COLLECT_WINDOW_NANOS;
@@ -62,6 +66,7 @@ final class StoreClient implements Client {
                 changes.addAll(response.get().changes());
                 previous.addAll(response.get().previous());
                 revision = Math.max(revision, response.get().revision());
+                notified = response.get().changes().isEmpty() ? response.get().revision() : 0;
                 long remainingNanos = deadline - System.nanoTime();
                 if (remainingNanos <= 0 || changes.size() >= MAX_EVENTS) {
                     break;
@@ -78,12 +83,17 @@ final class StoreClient implements Client {
         if (request.newWatch()) {
             closeStream();
         }
-        return Outcome.ok(new WatchResponse(revision, changes, previous).json());
+        Map<String, Object> value = new WatchResponse(revision, changes, previous).json();
+        if (notified > 0 && revision < request.until()) {
+            value = new LinkedHashMap<>(value);
+            value.put(Replay.NOTIFIED, notified);
+        }
+        return Outcome.ok(value);
     }
 
     private WatchStream open(Changes request) {
         WatchStream open = stream;
-        if (open != null && !request.equals(next)) {
+        if (open != null && !continues(request)) {
             closeStream();
             open = null;
         }
@@ -94,6 +104,16 @@ final class StoreClient implements Client {
             stream = open;
         }
         return open;
+    }
+
+    /** Returns whether a request resumes the open stream. A watch that waits for a revision may go on to a later one. */
+    private boolean continues(Changes request) {
+        Changes open = next;
+        return request.equals(open)
+                || (open != null
+                        && open.until() > 0
+                        && request.equals(
+                                new Changes(open.from(), false, request.until(), open.node(), open.watched())));
     }
 
     private void closeStream() {

@@ -98,7 +98,10 @@ public final class StoreWorkload implements SessionWorkload {
         return ScaleParameters.of(options.seed()).json();
     }
 
-    /** Waits for abandoned leases to expire, then collects the recent events and the final state from every node. */
+    /**
+     * Waits for abandoned leases to expire, runs the {@link WatchSituations}, and then collects the recent events and
+     * the final state from every node.
+     */
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
         StoreCapabilities store = StoreCapabilities.of(options);
@@ -106,13 +109,20 @@ public final class StoreWorkload implements SessionWorkload {
             return FinalPhase.of(FinalWatchGenerator.readLatest(options.nodes(), store));
         }
         FinalPhase leases = new AbandonedLeases();
-        FinalPhase watches = FinalWatchGenerator.phase(options.nodes(), store);
+        FinalWatchGenerator.Phase watches = new FinalWatchGenerator.Phase(options.nodes(), store);
+        FinalPhase situations = WatchSituations.phase(options, watches::observedRevision);
         return FinalPhase.of(
                 operation -> {
                     leases.accept(operation);
+                    situations.accept(operation);
                     watches.accept(operation);
                 },
-                () -> Generators.phases(leases.generator(), watches.generator()));
+                () -> Generators.phases(leases.generator(), situations.generator(), watches.generator()));
+    }
+
+    @Override
+    public Duration finalPhaseTimeout() {
+        return Duration.ofSeconds(75);
     }
 
     @Override

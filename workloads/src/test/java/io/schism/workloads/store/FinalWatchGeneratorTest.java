@@ -38,7 +38,7 @@ class FinalWatchGeneratorTest {
     }
 
     private static Generator finalWatches(History main) {
-        FinalPhase phase = FinalWatchGenerator.phase(
+        FinalPhase phase = new FinalWatchGenerator.Phase(
                 1, StoreCapabilities.of(WorkloadOptions.builder().build()));
         main.operations().forEach(phase::accept);
         return phase.generator();

@@ -1,0 +1,287 @@
+package io.schism.workloads.store;
+
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.Replay;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.workloads.FinalPhase;
+import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
+import io.schism.workloads.store.Step.Request;
+import io.schism.workloads.store.Step.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the watches of one node into situations that arise only while no other client writes, because the next write
+ * would hide a defect. They therefore belong to the final phase:
+ *
+ * <ol>
+ *   <li>After each of many bursts of writes, the progress of a watch on a quiet prefix must reach the newest revision.
+ *   <li>A watch starts thousands of revisions behind, beside a current one on the same keys, and both must deliver
+ *       every event. Further bursts create the backlog if the main phase has left too little of it.
+ * </ol>
+ *
+ * <p>The bursts get a time budget that grows with the run, so they add almost nothing to a short one. The script ends
+ * early if a write fails. Immutable.
+ */
+final class WatchSituations {
+    /** The backlog to create, in revisions. Servers commonly send it in batches of up to 1,000. */
+    private static final int BACKLOG = 2_200;
+
+    private static final int MAX_BACKLOG = 3_000;
+    private static final int MAX_PROGRESS_ROUNDS = 200;
+    private static final int MAX_PROGRESS_BURST = 16;
+    private static final int MAX_BURST = 128;
+    private static final Duration SHORT_RUN = Duration.ofSeconds(8);
+    private static final Duration MAX_BUDGET = Duration.ofSeconds(12);
+
+    /** The idle polls after which a lagging watch gets a new event, which reveals whether it has skipped any. */
+    private static final int IDLE_POLLS = 3;
+
+    /** The least number of idle polls, and of reads between them, with which a checker can call a watch stuck. */
+    private static final int STUCK_POLLS = 15;
+
+    /** Sorts after the keys of the final reads, which would otherwise return thousands of entries. */
+    private static final String BURST_PREFIX = "~burst";
+
+    private static final WatchOptions QUIET = new WatchOptions(KeyRange.prefix("quiet"), false, 0);
+
+    private final WorkloadOptions options;
+    private final int node;
+    private final long budgetNanos;
+
+    /** The highest revision that may have been compacted, or 0. */
+    private final long compacted;
+
+    /**
+     * What the script has reached.
+     *
+     * @param start when it began, in nanoseconds
+     * @param time when its last write completed
+     * @param written the revision of its last write
+     * @param writes the number of its writes, from which keys and values are derived
+     */
+    private record State(long start, long time, long written, int writes) {}
+
+    /** Where a watch stands after some polls. */
+    private record Position(long delivered, boolean arrived) {}
+
+    private WatchSituations(WorkloadOptions options, long compacted) {
+        this.options = options;
+        this.node = Math.floorMod(options.seed(), options.nodes());
+        this.compacted = compacted;
+        this.budgetNanos = Math.max(
+                0,
+                Math.min(
+                        MAX_BUDGET.toNanos(),
+                        options.timeLimit().minus(SHORT_RUN).toNanos() / 4));
+    }
+
+    /** Returns the final phase, which is empty unless the node has a thread for each watch and one that writes. */
+    static FinalPhase phase(WorkloadOptions options, LongSupplier observedRevision) {
+        return new FinalPhase() {
+            private long compacted;
+
+            @Override
+            public void accept(Operation operation) {
+                if (operation.type() == Operation.Type.INVOKE
+                        && operation.f().equals("compact")
+                        && StoreRequest.of(operation.f(), operation.value()) instanceof Compact compact) {
+                    compacted = Math.max(compacted, compact.at());
+                }
+            }
+
+            @Override
+            public Generator generator() {
+                WatchSituations script = new WatchSituations(options, compacted);
+                return script.writers() < 1
+                        ? Generators.nothing()
+                        : Generators.rate(options.rate(), script.begin(observedRevision.getAsLong()));
+            }
+        };
+    }
+
+    // The node's first thread runs the current watch, the second all other watches, and the rest write and read.
+
+    private int thread(int number) {
+        return node + number * options.nodes();
+    }
+
+    private int writers() {
+        return (options.concurrency() - node + options.nodes() - 1) / options.nodes() - 2;
+    }
+
+    private Generator begin(long observed) {
+        return write(new State(0, 0, 0, 0), 1, List.of(), first -> {
+            State state = new State(first.time, first.time, first.written, first.writes);
+            long from = Math.max(Math.min(observed, state.written - 1), state.written - MAX_BACKLOG) + 1;
+            return follow(0, from, state.written, null, current -> {
+                Function<State, Generator> rest = next -> fill(next, current.delivered);
+                boolean progress = options.extras().contains(Feature.PROGRESS)
+                        && StoreCapabilities.of(options).filteredWatches();
+                return !current.arrived
+                        ? Generators.nothing()
+                        : progress ? progress(state, state.written, 0, rest) : rest.apply(state);
+            });
+        });
+    }
+
+    /** Sends a burst, reads the newest revision, and waits until the progress of the quiet watch reaches it. */
+    private Generator progress(State state, long from, int round, Function<State, Generator> then) {
+        if (round == MAX_PROGRESS_ROUNDS || state.time - state.start > budgetNanos / 2) {
+            return then.apply(state);
+        }
+        int size = 2 + new SplittableRandom(options.seed() + round).nextInt(MAX_PROGRESS_BURST - 1);
+        return write(
+                state,
+                size,
+                List.of(),
+                next -> read(newest -> newest.revision() < from
+                        ? then.apply(next)
+                        : follow(
+                                1,
+                                from,
+                                newest.revision(),
+                                QUIET,
+                                quiet -> quiet.arrived
+                                        ? progress(next, quiet.delivered + 1, round + 1, then)
+                                        : then.apply(next))));
+    }
+
+    /** Creates the backlog, and lets the current watch catch up with it. */
+    private Generator fill(State state, long current) {
+        long lacking = compacted + BACKLOG - state.written;
+        if (lacking > 0 && state.time - state.start < budgetNanos) {
+            return write(state, (int) Math.min(MAX_BURST, lacking), List.of(), next -> fill(next, current));
+        }
+        // A write of the store itself, such as a lease expiration, can spoil the situation, so long runs repeat it.
+        int times = budgetNanos > MAX_BUDGET.toNanos() / 3 ? 2 : 1;
+        return catchUp(state, current, delivered -> lag(state, delivered, times));
+    }
+
+    /** Starts a watch far behind, writes when it has gone idle, and lets both watches deliver that write. */
+    private Generator lag(State state, long current, int times) {
+        if (times == 0) {
+            return Generators.nothing();
+        }
+        long from = Math.max(compacted + 1, state.written - MAX_BACKLOG);
+        return drain(
+                from,
+                state.written,
+                0,
+                drained -> write(
+                        state,
+                        1,
+                        List.of(),
+                        next -> follow(
+                                1,
+                                drained + 1,
+                                next.written,
+                                null,
+                                lagging -> catchUp(
+                                        next,
+                                        current,
+                                        delivered -> lagging.arrived
+                                                ? lag(next, delivered, times - 1)
+                                                : Generators.nothing()))));
+    }
+
+    /** Polls the lagging watch until it arrives or goes idle, and passes on the last revision that it delivered. */
+    private Generator drain(long from, long until, int idlePolls, LongFunction<Generator> then) {
+        if (from > until || idlePolls == IDLE_POLLS) {
+            return then.apply(from - 1);
+        }
+        return Step.send(
+                thread(1),
+                new Changes(from, false, until, node, null),
+                poll -> poll.revision() >= from
+                        ? drain(poll.revision() + 1, until, 0, then)
+                        : drain(from, until, idlePolls + 1, then));
+    }
+
+    /** Polls the current watch until it has delivered the last write, and ends the script if it does not. */
+    private Generator catchUp(State state, long current, LongFunction<Generator> then) {
+        return follow(
+                0,
+                current + 1,
+                state.written,
+                null,
+                watch -> watch.arrived ? then.apply(watch.delivered) : Generators.nothing());
+    }
+
+    /** Creates keys concurrently, after starting the {@code others}. Ends the script if no write succeeds. */
+    private Generator write(State state, int size, List<Request> others, Function<State, Generator> then) {
+        List<Request> requests = new ArrayList<>(others);
+        int count = Math.min(size, writers());
+        for (int i = 0; i < count; i++) {
+            int number = state.writes + i;
+            requests.add(new Request(thread(2 + i), new Put(BURST_PREFIX + number, "b" + number)));
+        }
+        return Step.sendAll(requests, results -> {
+            long written = results.stream()
+                    .filter(result -> result.request() instanceof Put)
+                    .mapToLong(Result::revision)
+                    .max()
+                    .orElse(0);
+            long time = results.get(results.size() - 1).time();
+            return written <= state.written
+                    ? Generators.nothing()
+                    : then.apply(new State(state.start, time, written, state.writes + count));
+        });
+    }
+
+    private Generator read(Function<Result, Generator> then) {
+        return Step.send(
+                thread(2), new Get(KnownState.key(0)), read -> read.ok() ? then.apply(read) : Generators.nothing());
+    }
+
+    /** Polls a watch until it has reached a revision, has failed twice, or has been idle long enough to be stuck. */
+    private Generator follow(
+            int watcher, long from, long until, @Nullable WatchOptions watched, Function<Position, Generator> then) {
+        return poll(watcher, new Changes(from, false, until, node, watched), Idle.NONE, then);
+    }
+
+    /** The polls since a watch last advanced: how many succeeded and failed, and when the first completed. */
+    private record Idle(int polls, int failures, long since) {
+        static final Idle NONE = new Idle(0, 0, 0);
+
+        Idle after(Result poll) {
+            return poll.ok()
+                    ? new Idle(polls + 1, failures, polls == 0 ? poll.time() : since)
+                    : new Idle(polls, failures + 1, since);
+        }
+    }
+
+    private Generator poll(int watcher, Changes watch, Idle before, Function<Position, Generator> then) {
+        if (watch.from() > watch.until()) {
+            return then.apply(new Position(watch.from() - 1, true));
+        }
+        return Step.send(thread(watcher), watch, poll -> {
+            if (poll.revision() >= watch.from()) {
+                return follow(watcher, poll.revision() + 1, watch.until(), watch.watched(), then);
+            }
+            Idle idle = before.after(poll);
+            Duration timeout =
+                    (watch.watched() == null ? Replay.EVENT_TIMEOUT : Replay.PROGRESS_TIMEOUT).plusSeconds(1);
+            if (idle.failures > 1 || (idle.polls >= STUCK_POLLS && poll.time() - idle.since > timeout.toNanos())) {
+                return then.apply(new Position(watch.from() - 1, false));
+            }
+            // A read between the polls shows that the node is responsive and has the revision.
+            return read(served -> poll(watcher, watch, idle, then));
+        });
+    }
+}
