@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -75,17 +76,19 @@ public final class EvidenceCalls {
      * successful call. The list must not be empty.
      */
     public static RecordedCall offending(List<RecordedCall> calls, Map<String, @Nullable Object> details) {
-        for (RecordedCall call : calls) {
-            if (call.completion() != null) {
-                boolean failing = details.get("failing") instanceof Number line
-                        && line.longValue() == call.completion().index();
-                boolean revision = details.get("revision") instanceof Number at
-                        && revision(call) == at.longValue()
-                        && reads(call.invocation());
-                if (failing || revision) {
-                    return call;
-                }
-            }
+        Predicate<RecordedCall> failing = call -> call.completion() != null
+                && details.get("failing") instanceof Number line
+                && line.longValue() == call.completion().index();
+        Predicate<RecordedCall> readsRevision = call -> call.completion() != null
+                && details.get("revision") instanceof Number at
+                && revision(call) == at.longValue()
+                && reads(call.invocation());
+        Optional<RecordedCall> identified = calls.stream()
+                .filter(failing)
+                .findFirst()
+                .or(() -> calls.stream().filter(readsRevision).findFirst());
+        if (identified.isPresent()) {
+            return identified.get();
         }
         // A failed call has no effect, so it cannot be the offending one.
         return calls.stream()

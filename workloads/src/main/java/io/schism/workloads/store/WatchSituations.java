@@ -55,8 +55,7 @@ final class WatchSituations {
     /** The least number of idle polls, and of reads between them, with which a checker can call a watch stuck. */
     private static final int STUCK_POLLS = 15;
 
-    /** Sorts after the keys of the final reads, which would otherwise return thousands of entries. */
-    private static final String BURST_PREFIX = "~burst";
+    private static final String BURST_PREFIX = "burst";
 
     private static final WatchOptions QUIET = new WatchOptions(KeyRange.prefix("quiet"), false, 0);
 
