@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Formats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,7 @@ public record Entry(
     public static final long UNKNOWN_VERSION = -1;
 
     private static final int MAX_DISPLAYED_LENGTH = 80;
+    private static final int MAX_EVENTS = 12;
 
     public Entry {
         Objects.requireNonNull(key, "key");
@@ -176,13 +178,23 @@ public record Entry(
 
     /**
      * Formats the events of one revision, each with the fields that distinguish it from the event at the same index in
-     * {@code others}.
+     * {@code others}. Of many events, shows only some, starting no later than the first that differs.
      */
     static String events(List<Entry> events, List<Entry> others) {
+        int shown = Math.min(events.size(), MAX_EVENTS);
+        int from = 0;
+        while (from + shown < events.size()
+                && from < others.size()
+                && events.get(from).equals(others.get(from))) {
+            from++;
+        }
         StringJoiner text = new StringJoiner(" and ").setEmptyValue("no event");
-        for (int i = 0; i < events.size(); i++) {
+        for (int i = from; i < from + shown; i++) {
             List<String> fields = i < others.size() ? events.get(i).differences(others.get(i)) : List.of();
             text.add(events.get(i).event() + (fields.isEmpty() ? "" : " (" + String.join(", ", fields) + ")"));
+        }
+        if (shown < events.size()) {
+            text.add(Formats.count(events.size() - shown, "other event"));
         }
         return text.toString();
     }
