@@ -81,7 +81,12 @@ final class LeaseCheck {
 
     /** What the lease responses of one Raft term have shown. */
     private static final class Term {
+        /**
+         * The highest revision of a grant. Keep-alives do not count: a member that has just installed a snapshot
+         * reports the snapshot's revision together with the term of the last entry that it applied before.
+         */
         long highestRevision;
+
         long firstGrantTime = -1;
         /** When the last acknowledged grant was sent. A grant needs a quorum, so the leader still had one then. */
         long quorumUntil = -1;
@@ -199,8 +204,8 @@ final class LeaseCheck {
             return;
         }
         Term term = terms.computeIfAbsent(response.leader(), each -> new Term());
-        term.highestRevision = Math.max(term.highestRevision, response.revision());
         if (grant) {
+            term.highestRevision = Math.max(term.highestRevision, response.revision());
             term.quorumUntil = Math.max(term.quorumUntil, sent);
             term.firstGrantTime = term.firstGrantTime < 0 ? completion.time() : term.firstGrantTime;
         }

@@ -144,6 +144,11 @@ class ReplayTest {
         LEASE_RENEWED_AT_ANOTHER_LEADER_THAT_ENDED_EARLY(Verdict.INVALID, "lease-expired-early", renewed("", "")),
         LEASE_RENEWED_AT_ANOTHER_LEADER_IN_A_LATER_TERM(Verdict.VALID, "", renewed(",\"term\":1", ",\"term\":2")),
         LEASE_RENEWED_BY_A_STALE_LEADER(Verdict.VALID, "", renewed(",\"leader\":1", ",\"leader\":1") + grantIn(2)),
+        LEASE_RENEWED_BY_A_STALE_LEADER_THAT_KEEPS_ITS_TERM_AFTER_A_SNAPSHOT(
+                Verdict.VALID, "", renewed(",\"leader\":1", ",\"leader\":1") + grantIn(2) + """
+                        0 invoke renew {"lease":8} @2700
+                        0 ok renew {"at":3,"lease":8,"seconds":2,"leader":1} @2710
+                        """),
         LEASE_RENEWED_BY_THE_LEADER_UNDER_WHICH_IT_ENDED_EARLY(
                 Verdict.INVALID, "lease-expired-early", renewed(",\"leader\":1", ",\"leader\":2") + grantIn(2)),
         LEASE_RENEWED_BY_A_LEADER_THAT_STILL_GRANTED_AFTERWARDS(
