@@ -1,12 +1,13 @@
 package io.schism.nemesis;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A condition under which replicated systems tend to fail. The scenarios of {@code --faults targeted} provoke these
- * conditions, and every run counts how often each occurred. The constants are ordered by significance, because
- * summaries show only the first few.
+ * A condition under which replicated systems tend to fail. Every run counts how often each occurred, and the scenarios
+ * of {@code --faults targeted} and the workload provoke those that are {@linkplain #isLacking lacking}. The constants
+ * are ordered by significance, because summaries show only the first few.
  */
 public enum Coverage {
     STALE_LEADER_READ(
@@ -37,6 +38,11 @@ public enum Coverage {
             "watch resumed after an interruption",
             "watches resumed after an interruption",
             "resumptions of a watch after a gap"),
+    CLOSE_ELECTION("close-election", "back-to-back election", "back-to-back elections", 0),
+    CONTENDED_LOCK("contended-lock", "lock acquired behind two waiters", "locks acquired behind two waiters", 5),
+    RANGE_DURING_WRITE(
+            "range-during-write", "range read racing a multi-key write", "range reads racing a multi-key write", 40),
+    SUCCESSIVE_READ("successive-read", "read right after an outdated one", "reads right after an outdated one", 40),
     MEMBERSHIP_CHANGE("membership-change", "membership change", "membership changes", "changes of members"),
     LEADER_CHANGE("leader-change", "leader change", "leader changes", "changes of leader"),
     STALE_LEADER("stale-leader", "stale leader", "stale leaders", "leaders deposed without knowing it"),
@@ -73,7 +79,19 @@ public enum Coverage {
     /** The key that older releases stored in run directories instead of {@link #id}. */
     private final String legacyKey;
 
+    /** How often per second the workload should provoke the condition, or 0 if faults provoke it. */
+    private final int goalPerSecond;
+
     Coverage(String id, String singular, String plural, String legacyKey) {
+        this(id, singular, plural, legacyKey, 0);
+    }
+
+    Coverage(String id, String singular, String plural, int goalPerSecond) {
+        this(id, singular, plural, id, goalPerSecond);
+    }
+
+    Coverage(String id, String singular, String plural, String legacyKey, int goalPerSecond) {
+        this.goalPerSecond = goalPerSecond;
         this.id = id;
         this.singular = singular;
         this.plural = plural;
@@ -96,6 +114,17 @@ public enum Coverage {
      */
     public String label(long count) {
         return count == 1 ? singular : plural;
+    }
+
+    /**
+     * Returns whether a run should provoke this condition more. A condition that takes a fault must occur once. One that
+     * depends on a race between requests must keep occurring, because few races expose a bug.
+     *
+     * @param count how often it has occurred
+     * @param elapsed the time since the start of the run
+     */
+    public boolean isLacking(long count, Duration elapsed) {
+        return count <= goalPerSecond * elapsed.toSeconds();
     }
 
     /** Returns the condition with this id or legacy key, or empty if there is none. */

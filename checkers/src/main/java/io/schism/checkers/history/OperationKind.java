@@ -20,8 +20,8 @@ public enum OperationKind {
      */
     BOOKKEEPING;
 
-    private static final Set<String> READS =
-            Set.of("read", "r", "get", "list", "poll", "discover", "observe", "inspect", "check", "contains");
+    private static final Set<String> READS = Set.of(
+            "read", "r", "get", "get-leader", "list", "poll", "discover", "observe", "inspect", "check", "contains");
 
     /** The writes that exist to return data. */
     private static final Set<String> REMOVALS = Set.of("dequeue", "drain");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Attributes every change in the {@link ChangeLog} to the request that made it. An acknowledged write is identified by
  * the revision in its response, any other put by its unique value, and a lease expiration by the keys that it deletes.
- * Each remaining revision is matched to a distinct indeterminate delete or append. Not thread-safe.
+ * Each remaining revision is matched to a distinct indeterminate write that has no value of its own. Not thread-safe.
  */
 final class ChangeSources {
     private static final int WORK_PER_EXECUTION = 64;
@@ -111,6 +111,16 @@ final class ChangeSources {
         if (written == null) {
             match(new Match(revision, candidates(revision)));
             return;
+        }
+        Entry replaced = log.get(written.key(), revision.number() - 1);
+        if (replaced != null && Objects.equals(replaced.value(), written.value())) {
+            List<Attempt> keeping = candidates(revision).stream()
+                    .filter(attempt -> Writes.keepsValue(attempt.call.request()))
+                    .toList();
+            if (!keeping.isEmpty()) {
+                match(new Match(revision, keeping));
+                return;
+            }
         }
         List<Call> writers = writes.writersOf(Objects.requireNonNull(written.value()));
         List<Attempt> attempts = writers.stream()
@@ -256,7 +266,8 @@ final class ChangeSources {
     /** Returns the indeterminate requests that, executed just before a revision, make exactly its changes. */
     private List<Attempt> candidates(Revision revision) {
         return writes.attemptsBefore(revision.delivery().completion().index()).stream()
-                .filter(attempt -> !(attempt.call.request() instanceof Put)
+                .filter(attempt -> (!(attempt.call.request() instanceof Put)
+                                || Writes.keepsValue(attempt.call.request()))
                         && attempt.call.known() < revision.number()
                         && effect(attempt.call.request(), revision.number()).equals(revision.changes()))
                 .toList();

@@ -101,6 +101,7 @@ public record Comparison(
             case VERSION -> holds(entry == null ? 0 : entry.version());
             case CREATED -> holds(entry == null ? 0 : entry.createRevision());
             case MODIFIED -> holds(entry == null ? 0 : entry.modRevision());
+            case LEASE -> holds(entry == null ? 0 : entry.lease());
             case KEY -> throw new IllegalStateException("keys are not compared");
         };
     }

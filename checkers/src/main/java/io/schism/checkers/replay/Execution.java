@@ -103,6 +103,12 @@ final class Execution {
 
     private void write(Put put, @Nullable PutResult actual) {
         Entry before = get(put.key());
+        if (before == null && put.keep() != Keep.NOTHING) {
+            if (actual != null) {
+                recordMismatch("success", "the key did not exist", put.key());
+            }
+            return;
+        }
         if (actual != null && !Objects.equals(actual.previous(), put.previous() ? before : null)) {
             recordMismatch(
                     prevKv(actual.previous(), before),
@@ -113,10 +119,10 @@ final class Execution {
         change(new Entry(
                 put.key(),
                 nextRevision,
-                put.value(),
+                before != null && put.keep() == Keep.VALUE ? before.value() : put.value(),
                 log.nextVersion(before),
                 before == null ? nextRevision : before.createRevision(),
-                put.lease()));
+                before != null && put.keep() == Keep.LEASE ? before.lease() : put.lease()));
     }
 
     private void delete(Delete delete, @Nullable DeleteResult actual) {
@@ -158,6 +164,9 @@ final class Execution {
         count("count", actual.count(), all.size(), get.keys());
         if (get.part() == Part.COUNT) {
             return;
+        }
+        if (get.filter() != null) {
+            all = all.stream().filter(get.filter()::accepts).toList();
         }
         int size = get.limit() > 0 ? (int) Math.min(get.limit(), all.size()) : all.size();
         if (actual.more() != (size < all.size())) {

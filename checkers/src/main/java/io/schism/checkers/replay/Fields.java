@@ -2,6 +2,7 @@ package io.schism.checkers.replay;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * that names it.
  */
 final class Fields {
+    /** Maps member names to their names in the histories of earlier releases. */
+    private static final Map<String, String> LEGACY_NAMES =
+            Map.of("reopen", "anew", "idle", "beside", "responses", "answers");
+
     private final Map<?, ?> object;
 
     private Fields(Map<?, ?> object) {
@@ -21,6 +26,29 @@ final class Fields {
             return new Fields(map);
         }
         throw new IllegalArgumentException(json + " is not a JSON object");
+    }
+
+    /** Returns a deep copy of a JSON value in which members have their current names. */
+    static @Nullable Object withCurrentNames(@Nullable Object json) {
+        if (json instanceof List<?> list) {
+            return list.stream().map(Fields::withCurrentNames).toList();
+        }
+        if (!(json instanceof Map<?, ?> map)) {
+            return json;
+        }
+        Map<Object, @Nullable Object> renamed = new LinkedHashMap<>();
+        map.forEach((name, value) -> renamed.put(name, withCurrentNames(value)));
+        LEGACY_NAMES.forEach((current, legacy) -> {
+            if (renamed.containsKey(legacy)) {
+                renamed.put(current, renamed.remove(legacy));
+            }
+        });
+        return renamed;
+    }
+
+    /** Returns the name under which this object stores a member that has been renamed. */
+    String storedName(String name) {
+        return object.containsKey(name) ? name : LEGACY_NAMES.getOrDefault(name, name);
     }
 
     @Nullable Object get(String name) {
@@ -47,6 +75,13 @@ final class Fields {
 
     long number(String name, long defaultValue) {
         return object.get(name) == null ? defaultValue : number(name);
+    }
+
+    /** Returns the constant whose name, in lower case, is the member's value. */
+    <E extends Enum<E>> E choice(String name, E defaultValue) {
+        return object.get(name) == null
+                ? defaultValue
+                : Enum.valueOf(defaultValue.getDeclaringClass(), text(name).toUpperCase(Locale.ROOT));
     }
 
     boolean flag(String name) {

@@ -63,7 +63,9 @@ final class GapCheck {
     private final Map<List<String>, Set<Integer>> writers = new HashMap<>();
 
     private final Set<String> leased = new HashSet<>();
+    /** The keys whose values do not identify their writers. */
     private final Set<String> appended = new HashSet<>();
+
     private final NavigableMap<Long, List<KeyRange>> deletes = new TreeMap<>();
 
     /** Maps each invocation index to the keys that an indeterminate request may have deleted. */
@@ -158,6 +160,9 @@ final class GapCheck {
             if (put.lease() != 0) {
                 leased.add(put.key());
             }
+            if (put.keep() == Keep.VALUE) {
+                appended.add(put.key());
+            }
         } else if (request instanceof Append append) {
             appended.add(append.key());
         } else if (request instanceof Delete delete && outcome(index) == Operation.Type.INFO) {
@@ -222,6 +227,7 @@ final class GapCheck {
             step.entries().forEach(entry -> checkEntry(step, entry, step.base()));
             if (step.request() instanceof Get get
                     && get.part() != Part.COUNT
+                    && get.filter() == null
                     && step.response() instanceof GetResult found
                     && !found.more()) {
                 checkAbsent(step, get.keys(), found.entries());
@@ -327,8 +333,7 @@ final class GapCheck {
                 byRevision.subMap(from, true, step.revision(), true).values()) {
             meter.work(WORK_PER_STEP);
             for (Change change : changes) {
-                boolean watched =
-                        watch.watched() == null || watch.watched().keys().contains(change.key());
+                boolean watched = watch.watched() == null || watch.watched().delivers(change.key(), change.deletion());
                 if (watched && !delivered.contains(List.<Object>of(change.key(), change.revision()))) {
                     String observation = "no event for " + change.key() + " at revision " + change.revision();
                     report("wrong-event", "Missed event", step, observation, change);

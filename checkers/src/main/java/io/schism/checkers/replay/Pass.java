@@ -58,6 +58,7 @@ final class Pass {
     private final WatchCheck watches;
     private final StuckWatches stuckWatches;
     private final ResponseCheck responses;
+    private final CompactionCheck compactions;
     private final WatchProgress watchProgress = new WatchProgress();
 
     private final Map<Integer, Call> pending = new HashMap<>();
@@ -110,6 +111,7 @@ final class Pass {
         this.leases = new LeaseCheck(log, violations);
         this.responses = new ResponseCheck(log, writes, leases, violations);
         this.sources = new ChangeSources(log, writes, leases, violations, meter);
+        this.compactions = new CompactionCheck(violations);
         this.watches = new WatchCheck(log, violations);
         this.stuckWatches = new StuckWatches(violations);
     }
@@ -201,6 +203,7 @@ final class Pass {
         }
         writes.invoked(call);
         leases.invoked(call);
+        compactions.invoked(call);
     }
 
     private void recordWatchTarget(Operation invocation) {
@@ -233,6 +236,7 @@ final class Pass {
             writes.completed(call, response);
             leases.completed(call, response);
             stuckWatches.completed(call, completion, response);
+            compactions.completed(call);
         }
         if (response == null) {
             continuations.remove(completion.process());

@@ -1,8 +1,11 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.ElectionRequest.Leader;
+import io.schism.checkers.replay.ElectionRequest.Proclaim;
 import io.schism.checkers.replay.Execution.Mismatch;
 import io.schism.checkers.replay.StoreRequest.Acquire;
+import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
@@ -10,6 +13,7 @@ import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.ArrayList;
@@ -125,6 +129,10 @@ final class ResponseCheck {
                         release.key(),
                         call.revision()));
             }
+        } else if (request instanceof Leader leader) {
+            checkLeader(call, leader, (GetResult) response);
+        } else if (request instanceof Proclaim proclaim) {
+            checkProclaim(call, proclaim);
         } else if (!(request instanceof Compact)) {
             executed(call, response);
         }
@@ -205,7 +213,12 @@ final class ResponseCheck {
     private void acquired(Call call, Acquire request, AcquireResponse response) {
         Entry own = log.get(response.key(), response.revision());
         if (own == null) {
-            // Not a violation: etcd 3.4 grants a lock even if the waiting client's key is gone (etcd-io/etcd#11456).
+            // etcd 3.4 grants a lock even if the waiting client's key is gone (etcd-io/etcd#11456).
+            if (response.exists()) {
+                String message = wrongResponse(call, "the owner " + response.key(), "that key did not exist");
+                violations.add(
+                        PendingViolation.of("wrong-response", call, message, response.key(), response.revision()));
+            }
             return;
         }
         if (response.created() != 0 && response.created() != own.createRevision()) {
@@ -225,6 +238,35 @@ final class ResponseCheck {
             campaigns.add(new Campaign(call, own, older));
         } else {
             violations.add(heldTwice("Lock held twice: ", call, own, older.get(0)));
+        }
+    }
+
+    private void checkLeader(Call call, Leader request, GetResult response) {
+        KeyRange candidates = KeyRange.prefix(request.name() + "/");
+        List<Entry> oldest = log.range(candidates, call.revision()).stream().min(Column.CREATED.comparator()).stream()
+                .toList();
+        if (!response.entries().equals(oldest)) {
+            String message = wrongResponse(
+                    call,
+                    Entry.describeAll(response.entries(), oldest),
+                    "expected the oldest candidate, " + Entry.describeAll(oldest, response.entries()));
+            violations.add(PendingViolation.of("wrong-response", call, message, null, call.revision())
+                    .withState(List.of(candidates)));
+        }
+    }
+
+    private void checkProclaim(Call call, Proclaim request) {
+        Entry own = log.get(request.key(), call.revision());
+        if (own == null
+                || own.createRevision() != request.created()
+                || !request.value().equals(own.value())) {
+            String message = wrongResponse(
+                    call,
+                    "success",
+                    own == null
+                            ? "the key did not exist"
+                            : "the key was " + own + " with create_revision=" + own.createRevision());
+            violations.add(PendingViolation.of("wrong-response", call, message, request.key(), call.revision()));
         }
     }
 

@@ -13,7 +13,20 @@ import org.jspecify.annotations.Nullable;
  * A request to a revisioned key-value store, modeled on etcd's API. {@link #f()} and {@link #json()} are the function
  * and the value of its invocation in a history, and {@link #of} parses them. Immutable.
  */
-public sealed interface StoreRequest {
+public sealed interface StoreRequest
+        permits StoreRequest.Put,
+                StoreRequest.Append,
+                StoreRequest.Get,
+                StoreRequest.Delete,
+                StoreRequest.Txn,
+                StoreRequest.Grant,
+                StoreRequest.KeepAlive,
+                StoreRequest.Revoke,
+                StoreRequest.Compact,
+                StoreRequest.Acquire,
+                StoreRequest.Release,
+                StoreRequest.Changes,
+                ElectionRequest {
     /** Returns the {@code f} of this request's invocation, such as {@code put}, {@code get} or {@code txn}. */
     String f();
 
@@ -34,7 +47,12 @@ public sealed interface StoreRequest {
         Fields fields = Fields.of(json);
         return switch (f) {
             case "put" ->
-                new Put(fields.text("key"), fields.text("value"), fields.number("lease", 0), fields.flag("previous"));
+                new Put(
+                        fields.text("key"),
+                        fields.text("value"),
+                        fields.number("lease", 0),
+                        fields.flag("previous"),
+                        fields.choice("keep", Keep.NOTHING));
             case "append" -> new Append(fields.text("key"), fields.text("element"));
             case "get" -> Get.of(fields);
             case "delete" -> new Delete(keys(fields), fields.flag("previous"));
@@ -53,15 +71,15 @@ public sealed interface StoreRequest {
                         fields.text("key"),
                         fields.number("created", 0),
                         fields.number("lease"));
+            case "get-leader" -> new ElectionRequest.Leader(fields.text("name"));
+            case "proclaim" -> ElectionRequest.Proclaim.of(fields);
             case "changes" ->
                 new Changes(
                         fields.number("from"),
-                        fields.flag("anew"),
+                        fields.flag(fields.storedName("reopen")),
                         fields.number("until", 0),
                         fields.number("node", 0),
-                        fields.get("key") == null
-                                ? null
-                                : new WatchOptions(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
+                        fields.get("key") == null ? null : WatchOptions.of(fields));
             default -> throw new IllegalArgumentException("'" + f + "' is not a store request");
         };
     }
@@ -81,10 +99,15 @@ public sealed interface StoreRequest {
      * @param lease the ID of the lease to attach, or 0
      * @param previous whether to return prev_kv
      */
-    record Put(String key, String value, long lease, boolean previous) implements StoreRequest {
+    record Put(String key, String value, long lease, boolean previous, Keep keep) implements StoreRequest {
         public Put {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(value, "value");
+        }
+
+        /** Creates a put that sets both the value and the lease. */
+        public Put(String key, String value, long lease, boolean previous) {
+            this(key, value, lease, previous, Keep.NOTHING);
         }
 
         /** Creates a put without a lease and without prev_kv. */
@@ -104,12 +127,13 @@ public sealed interface StoreRequest {
                     .put("value", value)
                     .putUnlessDefault(0L, "lease", lease)
                     .putUnlessDefault(false, "previous", previous)
+                    .putUnlessDefault("nothing", "keep", keep.name().toLowerCase(Locale.ROOT))
                     .build();
         }
 
         @Override
         public String toString() {
-            return "put " + key + "=" + Entry.abbreviate(value);
+            return "put " + key + (keep == Keep.VALUE ? " (ignore_value)" : "=" + Entry.abbreviate(value));
         }
     }
 
@@ -148,12 +172,25 @@ public sealed interface StoreRequest {
      * @param order the sort order, or null to sort by key
      * @param part what to return for each key
      * @param serializable whether the node may serve the read from its local, possibly stale, state
+     * @param filter the bounds on the revisions of the returned entries, or null for none
      */
-    record Get(KeyRange keys, long at, long limit, @Nullable Order order, Part part, boolean serializable)
+    record Get(
+            KeyRange keys,
+            long at,
+            long limit,
+            @Nullable Order order,
+            Part part,
+            boolean serializable,
+            @Nullable RevisionFilter filter)
             implements StoreRequest {
         public Get {
             Objects.requireNonNull(keys, "keys");
             Objects.requireNonNull(part, "part");
+        }
+
+        /** Creates a read without a revision filter. */
+        public Get(KeyRange keys, long at, long limit, @Nullable Order order, Part part, boolean serializable) {
+            this(keys, at, limit, order, part, serializable, null);
         }
 
         /** Creates a linearizable read of all entries in a range at the latest revision. */
@@ -173,8 +210,9 @@ public sealed interface StoreRequest {
                     fields.number("at", 0),
                     fields.number("limit", 0),
                     order == null ? null : Order.of(String.valueOf(order)),
-                    Part.valueOf(fields.text("only", "entries").toUpperCase(Locale.ROOT)),
-                    fields.flag("serializable"));
+                    fields.choice("only", Part.ENTRIES),
+                    fields.flag("serializable"),
+                    fields.get("filter") == null ? null : RevisionFilter.of(fields.get("filter")));
         }
 
         @Override
@@ -190,6 +228,7 @@ public sealed interface StoreRequest {
                     .putUnlessDefault("", "order", order == null ? null : order.toString())
                     .putUnlessDefault("entries", "only", part.name().toLowerCase(Locale.ROOT))
                     .putUnlessDefault(false, "serializable", serializable)
+                    .putUnlessDefault("", "filter", filter == null ? null : filter.json())
                     .build();
         }
 
@@ -219,14 +258,16 @@ public sealed interface StoreRequest {
         VERSION,
         CREATED,
         MODIFIED,
-        VALUE;
+        VALUE,
+        /** The lease ID. Requests can compare it, but not sort by it. */
+        LEASE;
 
         /** Returns etcd's name for this field. */
         String fieldName() {
             return switch (this) {
                 case CREATED -> "create_revision";
                 case MODIFIED -> "mod_revision";
-                case KEY, VERSION, VALUE -> name().toLowerCase(Locale.ROOT);
+                case KEY, VERSION, VALUE, LEASE -> name().toLowerCase(Locale.ROOT);
             };
         }
 
@@ -237,6 +278,7 @@ public sealed interface StoreRequest {
                 case VERSION -> Comparator.comparingLong(Entry::version);
                 case CREATED -> Comparator.comparingLong(Entry::createRevision);
                 case MODIFIED -> Comparator.comparingLong(Entry::modRevision);
+                case LEASE -> Comparator.comparingLong(Entry::lease);
                 case VALUE -> Comparator.comparing(entry -> Objects.requireNonNullElse(entry.value(), ""));
             };
         }
@@ -511,11 +553,30 @@ public sealed interface StoreRequest {
      * @param idleWatches the number of additional watches on the same connection. Their keys are never written, so any
      *     event that they deliver is a violation.
      */
-    record WatchOptions(KeyRange keys, boolean previous, long idleWatches) {
+    record WatchOptions(KeyRange keys, boolean previous, long idleWatches, EventFilter events) {
+        /** Creates the options of a watch that delivers both puts and deletes. */
+        public WatchOptions(KeyRange keys, boolean previous, long idleWatches) {
+            this(keys, previous, idleWatches, EventFilter.ALL);
+        }
+
+        private static WatchOptions of(Fields fields) {
+            return new WatchOptions(
+                    StoreRequest.keys(fields),
+                    fields.flag("previous"),
+                    fields.number(fields.storedName("idle"), 0),
+                    fields.choice("only", EventFilter.ALL));
+        }
+
+        /** Returns whether the watch delivers a change of a key. */
+        boolean delivers(String key, boolean deletion) {
+            return keys.contains(key) && events.accepts(deletion);
+        }
+
         private Fields.Builder json() {
             return StoreRequest.json(keys)
                     .putUnlessDefault(false, "previous", previous)
-                    .putUnlessDefault(0L, "beside", idleWatches);
+                    .putUnlessDefault(0L, "idle", idleWatches)
+                    .putUnlessDefault("all", "only", events.id());
         }
     }
 
@@ -553,7 +614,7 @@ public sealed interface StoreRequest {
         public Map<String, Object> json() {
             return (watched == null ? new Fields.Builder() : watched.json())
                     .put("from", from)
-                    .putUnlessDefault(false, "anew", newWatch)
+                    .putUnlessDefault(false, "reopen", newWatch)
                     .putUnlessDefault(0L, "until", until)
                     .putUnlessDefault(0L, "node", node)
                     .build();

@@ -45,7 +45,7 @@ public sealed interface StoreResponse {
         if (request instanceof Put || request instanceof Append) {
             return new PutResult(revision, fields.get("previous") == null ? null : Entry.of(fields.get("previous")));
         }
-        if (request instanceof Get) {
+        if (request instanceof Get || request instanceof ElectionRequest.Leader) {
             return new GetResult(
                     revision, fields.number("count"), fields.flag("more"), Entry.listOf(fields.list("entries")));
         }
@@ -64,7 +64,8 @@ public sealed interface StoreResponse {
                     fields.number("leader", 0));
         }
         if (request instanceof Acquire) {
-            return new AcquireResponse(revision, fields.text("key"), fields.number("created", 0));
+            return new AcquireResponse(
+                    revision, fields.text("key"), fields.number("created", 0), fields.flag("exists"));
         }
         if (request instanceof Changes) {
             return new WatchResponse(
@@ -148,7 +149,7 @@ public sealed interface StoreResponse {
         private static TxnResult of(Txn txn, long revision, Fields fields) {
             boolean succeeded = fields.flag("succeeded");
             List<StoreRequest> steps = succeeded ? txn.then() : txn.otherwise();
-            List<?> json = fields.list("answers");
+            List<?> json = fields.list(fields.storedName("responses"));
             if (json.size() != steps.size()) {
                 throw new IllegalArgumentException("the transaction has " + Formats.count(steps.size(), "step")
                         + " but " + Formats.count(json.size(), "response"));
@@ -166,7 +167,7 @@ public sealed interface StoreResponse {
                     .put("succeeded", succeeded)
                     .putUnlessDefault(
                             List.of(),
-                            "answers",
+                            "responses",
                             responses.stream().<Object>map(StoreResponse::json).toList())
                     .build();
         }
@@ -211,13 +212,20 @@ public sealed interface StoreResponse {
      *
      * @param key the key that represents ownership
      * @param created the create_revision of that key, or 0 if the store does not report it
+     * @param exists whether the store guarantees that the key exists at the revision
      */
-    record AcquireResponse(long revision, String key, long created) implements StoreResponse {
+    record AcquireResponse(long revision, String key, long created, boolean exists) implements StoreResponse {
+        /** Creates the response of a store that may grant a lock to a client whose key is gone. */
+        public AcquireResponse(long revision, String key, long created) {
+            this(revision, key, created, false);
+        }
+
         @Override
         public Map<String, Object> json() {
             return StoreResponse.json(revision)
                     .put("key", key)
                     .putUnlessDefault(0L, "created", created)
+                    .putUnlessDefault(false, "exists", exists)
                     .build();
         }
     }

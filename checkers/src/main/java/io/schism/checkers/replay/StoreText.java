@@ -30,7 +30,7 @@ public final class StoreText {
         try {
             StoreRequest parsed = StoreRequest.of(f, request);
             // Other workloads use the same function names, but their values do not round-trip through StoreRequest.
-            if (!parsed.json().equals(request)) {
+            if (!parsed.json().equals(Fields.withCurrentNames(request))) {
                 return Optional.empty();
             }
             if (response == null) {
@@ -43,7 +43,7 @@ public final class StoreText {
             if (omitted > 0) {
                 fields.put("omitted", omitted);
             }
-            if (!fields.equals(response)) {
+            if (!fields.equals(Fields.withCurrentNames(response))) {
                 return Optional.empty();
             }
             String revision = result.revision() == 0
@@ -66,17 +66,28 @@ public final class StoreText {
     private static String request(StoreRequest request) {
         if (request instanceof StoreRequest.Changes watch) {
             StoreRequest.WatchOptions watched = watch.watched();
-            return "watch " + (watched == null ? "all keys" : watched.keys()) + " from revision " + watch.from();
+            return "watch " + (watched == null ? "all keys" : watched.keys()) + " from revision " + watch.from()
+                    + (watched == null || watched.events() == EventFilter.ALL
+                            ? ""
+                            : " (only " + watched.events().id() + ")");
         }
         List<String> options = new ArrayList<>();
-        if (request instanceof StoreRequest.Put put && put.lease() != 0) {
-            options.add("lease=" + put.lease());
+        if (request instanceof StoreRequest.Put put) {
+            if (put.lease() != 0) {
+                options.add("lease=" + put.lease());
+            }
+            if (put.keep() == Keep.LEASE) {
+                options.add("ignore_lease");
+            }
         } else if (request instanceof StoreRequest.Get get) {
             if (get.serializable()) {
                 options.add("serializable");
             }
             if (get.limit() != 0) {
                 options.add("limit=" + get.limit());
+            }
+            if (get.filter() != null) {
+                options.add(get.filter().toString());
             }
             StoreRequest.Order order = get.order();
             if (order != null) {

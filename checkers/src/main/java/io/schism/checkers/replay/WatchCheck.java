@@ -73,7 +73,7 @@ final class WatchCheck {
         for (long revision = Math.max(1, from); revision <= Math.min(log.end(), lastRevision(response)); revision++) {
             List<Entry> actual = byRevision.getOrDefault(revision, List.of());
             List<Entry> expected = log.at(revision).changes().stream()
-                    .filter(change -> watched.contains(change.key()))
+                    .filter(change -> watch.delivers(change.key(), change.deleted()))
                     .toList();
             if (!actual.equals(expected)) {
                 Operation completion = poll.completion();

@@ -54,6 +54,7 @@ final class Writes {
     private final LongSet forgottenValues = new LongSet();
     private final LongSet forgottenLockKeys = new LongSet();
     private final Set<KeyRange> forgottenDeletes = new HashSet<>();
+    /** The keys of forgotten writes whose value depends on the previous one. */
     private final Set<String> forgottenAppends = new HashSet<>();
 
     /** An indeterminate write. */
@@ -173,9 +174,14 @@ final class Writes {
     /** Returns the distinct values that a request can put. */
     static Stream<String> values(StoreRequest request) {
         return steps(request)
-                .filter(Put.class::isInstance)
+                .filter(step -> step instanceof Put && !keepsValue(step))
                 .map(put -> ((Put) put).value())
                 .distinct();
+    }
+
+    /** Returns whether a request is a put that has no value of its own, so that no value identifies its change. */
+    static boolean keepsValue(StoreRequest request) {
+        return request instanceof Put put && put.keep() == Keep.VALUE;
     }
 
     private static Stream<StoreRequest> steps(StoreRequest request) {
@@ -300,7 +306,9 @@ final class Writes {
             return;
         }
         steps(attempt.call.request()).forEach(step -> {
-            if (step instanceof Put put) {
+            if (step instanceof Put put && keepsValue(put)) {
+                forgottenAppends.add(put.key());
+            } else if (step instanceof Put put) {
                 forgottenValues.add(LongSet.hash(put.value()));
             } else if (step instanceof Delete delete) {
                 forgottenDeletes.add(delete.keys());

@@ -131,7 +131,7 @@ class ReplayTest {
                 """),
         TRANSACTION_THAT_TOOK_THE_WRONG_BRANCH(Verdict.INVALID, "wrong-response", """
                 0 invoke txn {"if":[["a","version",">",0]],"then":[["put",{"key":"a","value":"x"}]]}
-                0 ok txn {"at":2,"succeeded":true,"answers":[{"at":2}]}
+                0 ok txn {"at":2,"succeeded":true,"responses":[{"at":2}]}
                 9 invoke changes {"from":1}
                 9 ok changes {"at":2,"changes":[["a",2,"x",1,2]]}
                 """),

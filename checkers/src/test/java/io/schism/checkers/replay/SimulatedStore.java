@@ -278,6 +278,7 @@ final class SimulatedStore {
                         case KEY -> Comparator.comparing(Entry::key);
                         case VERSION -> Comparator.comparing(Entry::version);
                         case CREATED -> Comparator.comparing(Entry::createRevision);
+                        case LEASE -> throw new IllegalArgumentException("cannot sort by lease");
                         case MODIFIED -> Comparator.comparing(Entry::modRevision);
                         case VALUE -> Comparator.comparing(entry -> String.valueOf(entry.value()));
                     };

@@ -213,7 +213,7 @@ final class Simulation {
     private Get get() {
         long at = random.nextInt(5) == 0 ? 1 + random.nextInt((int) store.revision()) : 0;
         Order order = random.nextInt(4) == 0
-                ? new Order(Column.values()[random.nextInt(Column.values().length)], random.nextBoolean())
+                ? new Order(Column.values()[random.nextInt(Column.LEASE.ordinal())], random.nextBoolean())
                 : null;
         Part part = random.nextInt(6) == 0 && order == null ? Part.values()[1 + random.nextInt(2)] : Part.ENTRIES;
         return new Get(keys(), at, random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 0, order, part, false);

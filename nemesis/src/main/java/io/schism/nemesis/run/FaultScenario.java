@@ -91,6 +91,19 @@ public enum FaultScenario {
             new Step(0, 6000, "disk", "slow-fsync", Map.of("target", "follower", "delay", "4s")),
             new Step(400, 2500, "partition", "leader-in-minority", Map.of())),
 
+    /**
+     * Forces three elections in a row. The first begins with no leader and with slow links, so several candidates ask
+     * for votes at once. Each winner is isolated soon after its election, just as its predecessor returns with entries
+     * that were never committed.
+     */
+    CLOSE_ELECTIONS(
+            Coverage.CLOSE_ELECTION,
+            new Step(0, 2000, "partition", "majorities-ring", Map.of()).optional(),
+            new Step(1500, 2300, "packet", "delay", Map.of("target", "all", "delay", "200ms")).optional(),
+            new Step(3600, 2400, "partition", "leader", Map.of()),
+            Step.slowLinks(3800, 4000).optional(),
+            new Step(5900, 2100, "partition", "leader", Map.of())),
+
     /** Cuts power under full load. fsync is blocked first, so any write acknowledged before its fsync is lost. */
     POWER_FAILURE(Coverage.WRITE_BEFORE_POWER_FAILURE, new Step(0, 300, "power", "all", Map.of())),
 
@@ -134,7 +147,7 @@ public enum FaultScenario {
      * into 30 s.
      */
     boolean slow() {
-        return this == STALE_LEADER || this == SLOW_FOLLOWER;
+        return this == STALE_LEADER || this == SLOW_FOLLOWER || this == CLOSE_ELECTIONS;
     }
 
     /** Returns the labels of the faults that any scenario uses. */

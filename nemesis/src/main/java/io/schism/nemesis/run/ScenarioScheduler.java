@@ -62,6 +62,12 @@ public final class ScenarioScheduler {
      */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(1200);
 
+    /** The longest time for which a follower is cut off before a full-cluster stop, so that it misses a snapshot. */
+    private static final Duration SNAPSHOT_LEAD = Duration.ofMillis(2500);
+
+    /** The time that a full-cluster stop needs before the end of the run. */
+    private static final Duration STOP_RESERVE = Duration.ofMillis(700);
+
     private final Map<FaultScenario, List<FaultScenario.Step>> supported = new EnumMap<>(FaultScenario.class);
     private final List<AvailableFaults.SkippedVariant> skipped = new ArrayList<>();
     private final Map<FaultScenario, Integer> misses = new EnumMap<>(FaultScenario.class);
@@ -70,6 +76,7 @@ public final class ScenarioScheduler {
     private final Duration timeLimit;
     private final TimeScale scale;
     private final Random random;
+    private final boolean cutsLinks;
     private int rounds;
     private int faults;
     private boolean repeated;
@@ -103,6 +110,9 @@ public final class ScenarioScheduler {
         random = new Random(new SplittableRandom(seed).nextLong());
         quiet = Collections.min(List.of(QUIET, timeLimit.dividedBy(10)));
         this.timeLimit = timeLimit;
+        cutsLinks = catalog.variant("partition", "one-link")
+                .unsupportedReason(controls)
+                .isEmpty();
         for (FaultScenario scenario : FaultScenario.values()) {
             List<FaultScenario.Step> steps = new ArrayList<>();
             for (FaultScenario.Step step : scenario.steps()) {
@@ -177,8 +187,12 @@ public final class ScenarioScheduler {
         }
         while (!round.isEmpty()) {
             FaultScenario scenario = round.remove();
+            boolean needsSnapshot = scenario.stopsAll()
+                    && cutsLinks
+                    && rounds < COUNTED_ROUNDS
+                    && feedback.missing().contains(Coverage.SNAPSHOT_INSTALLED);
             Duration now = clock.get();
-            Plan plan = plan(scenario, now);
+            Plan plan = needsSnapshot ? leavingNodeBehind(scenario, now) : plan(scenario, now, List.of());
             boolean stopsTwice = scenario.stopsAll() && scenario == last && supported.size() > 1;
             if (!stopsTwice && plan.end().compareTo(deadline(scenario.stopsAll())) <= 0) {
                 last = scenario;
@@ -210,8 +224,30 @@ public final class ScenarioScheduler {
         round.addAll(scenarios);
     }
 
-    private Plan plan(FaultScenario scenario, Duration now) {
-        List<PlannedFault> planned = new ArrayList<>();
+    /**
+     * Plans a full-cluster stop that a follower enters with a short log. Systems keep extra log entries in memory for
+     * slow followers, often more than a slow machine writes during a partition. After a restart, the log begins at the
+     * last snapshot, so the follower needs that snapshot however few entries it missed.
+     */
+    private Plan leavingNodeBehind(FaultScenario scenario, Duration now) {
+        Duration available = deadline(true).minus(now).minus(scale.apply(STOP_RESERVE));
+        Duration lead = Duration.ofMillis(Math.min(scale.apply(SNAPSHOT_LEAD).toMillis(), available.toMillis()));
+        if (lead.isNegative() || lead.isZero()) {
+            return plan(scenario, now, List.of());
+        }
+        PlannedFault cut = new PlannedFault(
+                faults + 1,
+                Duration.ofMillis(now.toMillis()),
+                lead.plus(scale.apply(STOP_RESERVE)).minusMillis(1),
+                "partition",
+                "one-link",
+                random.nextLong(),
+                Map.of());
+        return plan(scenario, now.plus(lead), List.of(cut));
+    }
+
+    private Plan plan(FaultScenario scenario, Duration now, List<PlannedFault> before) {
+        List<PlannedFault> planned = new ArrayList<>(before);
         // All steps share a seed, so that every step that targets a follower chooses the same follower.
         long seed = random.nextLong();
         for (FaultScenario.Step step : supported.getOrDefault(scenario, List.of())) {

@@ -74,10 +74,29 @@ class ScenarioSchedulerTest {
         ScenarioScheduler scheduler = new ScenarioScheduler(catalog, cluster.allControls(), RUN.multipliedBy(3), 1);
         round(scheduler, 6);
 
-        List<PlannedFault> next = round(scheduler, 2);
+        List<PlannedFault> next = round(scheduler, 3);
 
         catalog.check(new Plan(next), cluster.allControls());
-        assertThat(labels(next)).contains("partition:leader-drop-outbound", "partition:leader-in-minority");
+        assertThat(labels(next))
+                .contains(
+                        "partition:leader-drop-outbound", "partition:leader-in-minority", "partition:majorities-ring");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20_000, 28_500})
+    void leavesFollowerBehindBeforePowerFailureIfNoSnapshotWasInstalled(long millis) {
+        ScenarioScheduler scheduler = new ScenarioScheduler(catalog, cluster.allControls(), RUN, 1);
+        round(scheduler, 5);
+
+        Plan plan = scheduler.next(
+                () -> Duration.ofMillis(millis), new FixedFeedback(Set.of(Coverage.SNAPSHOT_INSTALLED), false));
+
+        catalog.check(plan, cluster.allControls());
+        assertThat(labels(plan.faults())).containsExactly("partition:one-link", "power@all");
+        PlannedFault cut = plan.faults().get(0);
+        assertThat(plan.faults().get(1).at())
+                .isStrictlyBetween(cut.at(), cut.at().plus(cut.hold()));
+        assertThat(plan.end()).isLessThanOrEqualTo(RUN);
     }
 
     private static List<String> labels(List<PlannedFault> faults) {

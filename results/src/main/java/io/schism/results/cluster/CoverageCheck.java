@@ -7,6 +7,7 @@ import io.schism.nemesis.Coverage;
 import io.schism.results.RunInfo;
 import io.schism.results.cluster.CoverageCounter.Tally;
 import io.schism.results.metrics.RecordedCall;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,6 +34,9 @@ public final class CoverageCheck implements IncrementalCheck {
     /** How far before a call its context reaches, for example to the leader changes since a lease was granted. */
     private static final long CONTEXT = TimeUnit.MINUTES.toNanos(3);
 
+    /** The interval at which {@link #lackingLoad} is updated. */
+    private static final long STEERING_PERIOD = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final RunInfo info;
     private final Supplier<ClusterEvents> recent;
     private final Supplier<ClusterEvents> all;
@@ -41,7 +45,10 @@ public final class CoverageCheck implements IncrementalCheck {
     private final Deque<CoveredCall> calls = new ArrayDeque<>();
 
     private final Tally tally = new Tally();
+    private final RaceCounter races;
     private long now;
+    private long nextSteering;
+    private volatile Set<String> lackingLoad = Set.of();
 
     /**
      * Starts counting.
@@ -53,6 +60,7 @@ public final class CoverageCheck implements IncrementalCheck {
         this.info = info;
         this.recent = recent;
         this.all = all;
+        this.races = new RaceCounter(info);
     }
 
     @Override
@@ -63,11 +71,17 @@ public final class CoverageCheck implements IncrementalCheck {
         }
         if (operation.type() == Operation.Type.INVOKE) {
             pending.put(operation.process(), operation);
+            races.invoked(operation);
             return;
         }
         Operation invocation = pending.remove(operation.process());
         if (invocation != null) {
             calls.add(CoveredCall.of(new RecordedCall(invocation, operation)));
+            races.completed(invocation, operation);
+        }
+        if (now >= nextSteering) {
+            nextSteering = now + STEERING_PERIOD;
+            lackingLoad = lacking(races.counts()).stream().map(Coverage::id).collect(Collectors.toUnmodifiableSet());
         }
         if (!calls.isEmpty() && calls.getFirst().end() < now - DELAY - PERIOD) {
             List<CoveredCall> old = new ArrayList<>();
@@ -94,10 +108,20 @@ public final class CoverageCheck implements IncrementalCheck {
         return CoverageChecker.result(counts());
     }
 
-    /** Returns the coverage conditions that the run can detect but that have not occurred so far. */
-    public Set<Coverage> uncovered() {
-        return counts().entrySet().stream()
-                .filter(count -> Long.valueOf(0).equals(count.getValue()))
+    /** Returns the coverage conditions that the run can detect but that are still {@linkplain Coverage#isLacking lacking}. */
+    public synchronized Set<Coverage> uncovered() {
+        return lacking(counts());
+    }
+
+    /** Returns the ids of those {@link #uncovered} conditions that the workload provokes. Does not block. */
+    public Set<String> lackingLoad() {
+        return lackingLoad;
+    }
+
+    private Set<Coverage> lacking(Map<Coverage, ? extends @Nullable Long> counts) {
+        Duration elapsed = Duration.ofNanos(now);
+        return counts.entrySet().stream()
+                .filter(count -> count.getValue() != null && count.getKey().isLacking(count.getValue(), elapsed))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
@@ -118,6 +142,8 @@ public final class CoverageCheck implements IncrementalCheck {
         ClusterEvents events = all.get();
         Tally total = tally.copy();
         count(rest, events, total);
-        return new CoverageCounter(info, events, now).counts(total);
+        Map<Coverage, @Nullable Long> counts = new CoverageCounter(info, events, now).counts(total);
+        counts.putAll(races.counts());
+        return counts;
     }
 }

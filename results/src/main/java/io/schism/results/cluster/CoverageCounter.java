@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,6 +191,7 @@ final class CoverageCounter {
         counts.put(
                 Coverage.STALE_LEADER,
                 countIfObservable(leaders, () -> staleLeaders().size()));
+        counts.put(Coverage.CLOSE_ELECTION, countIfObservable(leaders, this::closeElections));
         counts.put(Coverage.FULL_CLUSTER_STOP, fullClusterStops());
         counts.put(
                 Coverage.COMPACTION,
@@ -266,6 +268,17 @@ final class CoverageCounter {
             }
         }
         return changes;
+    }
+
+    /** Counts the elections that were won within 3 s of the previous one. The first election precedes the workload. */
+    private long closeElections() {
+        long[] elected = leadership.stream()
+                .mapToLong(each -> each.reign().span().from())
+                .skip(1)
+                .toArray();
+        return IntStream.range(1, elected.length)
+                .filter(i -> elected[i] - elected[i - 1] <= 3 * SECOND)
+                .count();
     }
 
     /**

@@ -17,8 +17,10 @@ import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +33,8 @@ class CoverageCheckerTest {
     private static final RunInfo INFO =
             new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
     private static final List<Link> TO_N3 = List.of(new Link("n1", "n3"), new Link("n2", "n3"));
+
+    private static final Map<String, Object> RANGE = Map.of("key", "a", "to", "b");
 
     private final List<Operation> operations = new ArrayList<>();
     private final List<FaultWindow> faults = new ArrayList<>();
@@ -360,11 +364,88 @@ class CoverageCheckerTest {
     void storesIdsAndReadsLegacyKeys() {
         call(0, 1, 2, "grant", Type.FAIL);
         call(0, 1, 2, "watch", Type.FAIL);
+        call(0, 1, 2, "lock", Type.FAIL, Map.of("name", "l"));
+        answered(0, 1, 2, "get", RANGE, Map.of("at", 1L));
         assertThat(check().details()).containsKey("stale-leader-read").hasSize(Coverage.values().length);
 
         CheckResult legacy = CheckResult.of("coverage", Verdict.VALID, "", Map.of("changes of leader", 4L));
         assertThat(CoverageChecker.in(CheckResult.compose("run", List.of(legacy))))
                 .contains("4 leader changes");
+    }
+
+    @Test
+    void countsElectionsThatFollowEachOtherClosely() {
+        double[] times = {0, 1, 10, 12.5, 16};
+        for (int i = 0; i < times.length; i++) {
+            roles.add(new RoleChange(NODES.get(i % 3), nanos(times[i]), nanos(times[i]), Role.LEADER, i + 1));
+        }
+
+        assertThat(times(Coverage.CLOSE_ELECTION)).isEqualTo(1);
+    }
+
+    @Test
+    void countsLocksAcquiredBehindTwoWaiters() {
+        Map<String, Object> lock = Map.of("name", "l");
+        answered(0, 1, 5, "lock", lock, Map.of("at", 1L));
+        answered(1, 2, 6, "lock", lock, Map.of("at", 2L));
+        answered(2, 3, 7, "lock", lock, Map.of("at", 3L));
+        answered(2, 3.5, 7, "lock", Map.of("name", "other"), Map.of("at", 3L));
+        call(0, 4, 4.5, "lock", Type.FAIL, lock);
+        answered(0, 6.5, 8, "lock", lock, Map.of("at", 4L)); // only one still waits
+
+        assertThat(times(Coverage.CONTENDED_LOCK)).isEqualTo(1);
+    }
+
+    @Test
+    void countsRangeReadsOfTheRevisionBeforeAMultiKeyWriteInFlight() {
+        answered(0, 2, 4, "delete", RANGE, Map.of("at", 6L, "deleted", 2L));
+        answered(1, 1, 3, "get", RANGE, Map.of("at", 5L));
+        answered(1, 3, 5, "get", RANGE, Map.of("at", 5L));
+        answered(1, 1, 1.5, "get", RANGE, Map.of("at", 5L)); // before the write was sent
+        answered(1, 3, 5, "get", RANGE, Map.of("at", 6L)); // the next write changes one key
+        answered(0, 2, 4, "delete", RANGE, Map.of("at", 7L, "deleted", 1L));
+
+        assertThat(times(Coverage.RANGE_DURING_WRITE)).isEqualTo(2);
+    }
+
+    @Test
+    void countsReadsRightAfterAnOutdatedReadAtTheSameNode() {
+        Map<String, Object> key = Map.of("key", "a");
+        answered(0, 1, 2, "get", key, Map.of("at", 5L));
+        answered(0, 2.001, 3, "get", key, Map.of("at", 5L)); // nothing newer is known yet
+        answered(1, 2, 2.5, "put", key, Map.of("at", 6L));
+        answered(0, 3.001, 4, "get", key, Map.of("at", 6L));
+        answered(2, 3.001, 4, "get", key, Map.of("at", 6L)); // another node
+        answered(0, 3.1, 4, "get", key, Map.of("at", 6L)); // too late
+
+        assertThat(times(Coverage.SUCCESSIVE_READ)).isEqualTo(1);
+    }
+
+    @Test
+    void asksForMoreLoadWheneverARaceFallsBehindItsGoal() {
+        Map<String, Object> lock = Map.of("name", "l");
+        for (int i = 0; i < 22; i++) {
+            answered(0, 0.01 * i, 1 + 0.001 * i, "lock", lock, Map.of("at", 1L));
+        }
+        call(0, 2, 2.5, "read", Type.OK);
+        call(0, 9, 10, "read", Type.OK);
+        CoverageCheck check = new CoverageChecker(INFO, faults, roles, snapshots)
+                .start(Budget.ofDefaults(), HistoryArchive.of(history()));
+        Map<Long, Set<String>> lacking = new HashMap<>();
+
+        for (Operation operation : history().operations()) {
+            check.accept(operation);
+            lacking.put(operation.time(), check.lackingLoad());
+        }
+        assertThat(lacking.get(nanos(1))).containsExactly("contended-lock");
+        assertThat(lacking.get(nanos(10))).containsExactly("contended-lock");
+        assertThat(lacking.get(nanos(2.5))).isEmpty();
+    }
+
+    private void answered(int process, double from, double to, String f, Object request, Object response) {
+        call(process, from, to, f, Type.OK, request);
+        Operation last = operations.remove(operations.size() - 1);
+        operations.add(new Operation(0, last.time(), last.process(), Type.OK, f, null, response, null));
     }
 
     private long times(Coverage item) {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +48,27 @@ final class NaiveRun {
 
         String error() {
             return response.path("error").asText();
+        }
+
+        boolean ok() {
+            return response.path("type").asText().equals("ok");
+        }
+
+        long revision() {
+            return ok() ? response.path("value").path("at").asLong() : 0;
+        }
+
+        boolean readsLatest() {
+            return f().equals("get") && ok() && !request.path("value").has("at");
+        }
+
+        long keysWritten() {
+            long keys = response.path("value").path("deleted").asLong();
+            String branch = response.path("value").path("succeeded").asBoolean() ? "then" : "else";
+            for (JsonNode step : request.path("value").path(branch)) {
+                keys += step.path(0).asText().equals("put") ? 1 : 0;
+            }
+            return keys;
         }
 
         boolean serializable() {
@@ -221,6 +243,14 @@ final class NaiveRun {
                                                         grant.end() < change.from() && renew.start() > change.to()))
                                 > 0));
         counts.put("watch-resumed", count(this::resumesWatch));
+        counts.put(
+                "close-election",
+                IntStream.range(2, terms.size())
+                        .filter(i -> terms.get(i).from() - terms.get(i - 1).from() <= 3)
+                        .count());
+        counts.put("contended-lock", count(this::queuesBehindTwo));
+        counts.put("range-during-write", count(this::racesMultiKeyWrite));
+        counts.put("successive-read", count(this::followsOutdatedRead));
         counts.put("membership-change", (long) begun("membership").size());
         counts.put("leader-change", (long) changes.size());
         counts.put("stale-leader", (long) stale.size());
@@ -243,6 +273,39 @@ final class NaiveRun {
         counts.put("version-change", (long) begun("upgrade").size());
         counts.put("snapshot-restore", (long) begun("restore").size());
         return counts;
+    }
+
+    private boolean queuesBehindTwo(Op op) {
+        return op.f().matches("lock|campaign")
+                && op.ok()
+                && count(other -> other.f().equals(op.f()) && other.start() < op.start() && other.end() > op.start())
+                        >= 2;
+    }
+
+    private boolean racesMultiKeyWrite(Op op) {
+        return op.readsLatest()
+                && op.request().path("value").has("to")
+                && count(write -> write.revision() == op.revision() + 1
+                                && write.start() < op.end()
+                                && write.keysWritten() > 1)
+                        > 0;
+    }
+
+    private boolean followsOutdatedRead(Op op) {
+        if (!op.readsLatest() || op.serializable()) {
+            return false;
+        }
+        return ops.stream()
+                .filter(read -> read.end() < op.start() && op.start() - read.end() <= 0.005)
+                .filter(read -> read.readsLatest()
+                        && !read.serializable()
+                        && read.node().equals(op.node()))
+                .max(Comparator.comparingDouble(Op::end))
+                .filter(last -> count(other -> other.end() < op.start()
+                                && other.revision() > last.revision()
+                                && !other.kind().equals("bookkeeping"))
+                        > 0)
+                .isPresent();
     }
 
     private List<Term> terms() {

@@ -2,6 +2,7 @@ package io.schism.workloads.client;
 
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.Keep;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Append;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Executes puts, appends, gets, deletes and transactions for systems that store their keys in a map and have no such
@@ -68,13 +70,16 @@ public final class RequestInterpreter {
         }
         if (request instanceof Put put) {
             Entry old = get(put.key()).orElse(null);
+            if (old == null && put.keep() != Keep.NOTHING) {
+                throw new StoreException(Kind.NOT_FOUND, "key " + put.key() + " does not exist", null);
+            }
             change(new Entry(
                     put.key(),
                     revision,
-                    put.value(),
+                    old != null && put.keep() == Keep.VALUE ? old.value() : put.value(),
                     old == null ? 1 : old.version() + 1,
                     old == null ? revision : old.createRevision(),
-                    put.lease()));
+                    old != null && put.keep() == Keep.LEASE ? old.lease() : put.lease()));
             return new PutResult(revision, put.previous() ? old : null);
         }
         if (request instanceof Append append) {
@@ -135,6 +140,9 @@ public final class RequestInterpreter {
             return new GetResult(revision, all.size(), false, List.of());
         }
         List<Entry> sorted = new ArrayList<>(all);
+        if (get.filter() != null) {
+            sorted.removeIf(Predicate.not(get.filter()::accepts));
+        }
         if (get.order() != null) {
             Comparator<Entry> comparator = get.order().column().comparator();
             sorted.sort(get.order().descending() ? comparator.reversed() : comparator);

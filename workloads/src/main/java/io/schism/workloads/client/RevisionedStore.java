@@ -27,7 +27,17 @@ public interface RevisionedStore {
         /** Historical reads inside transactions, at revisions that may have been compacted. */
         HISTORICAL_READS_IN_TRANSACTIONS,
         /** Transaction comparisons over a key range. */
-        RANGE_COMPARISONS
+        RANGE_COMPARISONS,
+        /** Transaction comparisons of a key's lease. */
+        LEASE_COMPARISONS,
+        /** Range reads with a {@link io.schism.checkers.replay.RevisionFilter}. */
+        REVISION_FILTERS,
+        /** Watches with an {@link io.schism.checkers.replay.EventFilter}. */
+        EVENT_FILTERS,
+        /** Puts that {@linkplain io.schism.checkers.replay.Keep keep} the key's value or lease. */
+        PARTIAL_PUTS,
+        /** {@link io.schism.checkers.replay.ElectionRequest}s, and locking a lock again while holding it. */
+        LEADER_REQUESTS
     }
 
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */

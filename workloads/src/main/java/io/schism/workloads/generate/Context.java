@@ -2,11 +2,12 @@ package io.schism.workloads.generate;
 
 import io.schism.checkers.history.Operation;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The state visible to a generator: the time, its range of threads, which threads are free, and a random value.
- * Immutable.
+ * The state visible to a generator: the time, its range of threads, which threads are free, the coverage that the run
+ * lacks, and a random value. Immutable.
  *
  * <p>Threads are numbered from 0. Thread {@code i} runs the processes {@code i}, {@code i + concurrency}, {@code i + 2
  * · concurrency}, … in turn. A nested generator may see only a contiguous range of threads ({@link #restrict}).
@@ -21,14 +22,16 @@ public final class Context {
     private final int to;
     private final long[] free;
     private final int[] processes;
+    private final Set<String> lacking;
 
-    private Context(long time, long draw, int from, int to, long[] free, int[] processes) {
+    private Context(long time, long draw, int from, int to, long[] free, int[] processes, Set<String> lacking) {
         this.time = time;
         this.draw = draw;
         this.from = from;
         this.to = to;
         this.free = free;
         this.processes = processes;
+        this.lacking = lacking;
     }
 
     /** Returns the initial context: time 0, with every thread free and on its first process. */
@@ -42,7 +45,7 @@ public final class Context {
             free[thread >>> 6] |= 1L << thread;
             processes[thread] = thread;
         }
-        return new Context(0, SplitMix.after(seed), 0, concurrency, free, processes);
+        return new Context(0, SplitMix.after(seed), 0, concurrency, free, processes, Set.of());
     }
 
     /** Returns the time in nanoseconds since the start of the run. */
@@ -120,6 +123,22 @@ public final class Context {
         return new SplitMix(draw);
     }
 
+    /**
+     * Returns whether a coverage condition that depends on the requests has so far occurred less often than it should.
+     *
+     * @param condition its id in {@code verdict.json}, such as {@code contended-lock}
+     */
+    public boolean lacks(String condition) {
+        return lacking.contains(condition);
+    }
+
+    /** Returns a copy that {@link #lacks} exactly these conditions. */
+    public Context lacking(Set<String> conditions) {
+        return conditions.equals(lacking)
+                ? this
+                : new Context(time, draw, from, to, free, processes, Set.copyOf(conditions));
+    }
+
     /** Returns an invocation of the task by the thread's process at the current time. */
     public Operation invocation(int thread, Task task) {
         return new Operation(
@@ -128,7 +147,7 @@ public final class Context {
 
     /** Returns a copy with an independent random value, for use by a nested generator. */
     public Context reseeded() {
-        return new Context(time, SplitMix.after(draw), from, to, free, processes);
+        return new Context(time, SplitMix.after(draw), from, to, free, processes, lacking);
     }
 
     /** Returns a reseeded copy restricted to the threads {@code first} to {@code end - 1}. */
@@ -137,19 +156,19 @@ public final class Context {
             throw new IllegalArgumentException("threads " + first + " to " + (end - 1)
                     + " are outside this context's range of " + from + " to " + (to - 1));
         }
-        return new Context(time, SplitMix.after(draw), first, end, free, processes);
+        return new Context(time, SplitMix.after(draw), first, end, free, processes, lacking);
     }
 
     /** Returns a copy at the given time, in nanoseconds since the start of the run. */
     public Context at(long newTime) {
-        return newTime == time ? this : new Context(newTime, draw, from, to, free, processes);
+        return newTime == time ? this : new Context(newTime, draw, from, to, free, processes, lacking);
     }
 
     /** Returns the context after an invocation: the thread is busy and the random value advances. */
     public Context invoked(int thread) {
         long[] newFree = free.clone();
         newFree[thread >>> 6] &= ~(1L << thread);
-        return new Context(time, SplitMix.after(draw), from, to, newFree, processes);
+        return new Context(time, SplitMix.after(draw), from, to, newFree, processes, lacking);
     }
 
     /**
@@ -165,7 +184,7 @@ public final class Context {
             newProcesses = Arrays.copyOf(processes, processes.length);
             newProcesses[thread] += processes.length;
         }
-        return new Context(time, SplitMix.after(draw), from, to, newFree, newProcesses);
+        return new Context(time, SplitMix.after(draw), from, to, newFree, newProcesses, lacking);
     }
 
     /** Returns the bits of the given bitset word that belong to threads in the range. */

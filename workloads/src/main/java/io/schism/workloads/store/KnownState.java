@@ -47,6 +47,8 @@ final class KnownState {
 
     /** The start time of the last burst of extra transactions, in nanoseconds. */
     long burstStart;
+    /** The highest known revision at that time. */
+    long burstRevision;
     /** The number of transactions that the current burst has yet to send. */
     int burstLeft;
 
@@ -159,6 +161,7 @@ final class KnownState {
         from = other.from.clone();
         compacted = other.compacted;
         burstStart = other.burstStart;
+        burstRevision = other.burstRevision;
         burstLeft = other.burstLeft;
         ahead = other.ahead.clone();
         lastReadRevision = other.lastReadRevision.clone();

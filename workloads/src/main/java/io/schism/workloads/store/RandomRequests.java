@@ -3,7 +3,10 @@ package io.schism.workloads.store;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Operator;
 import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.EventFilter;
+import io.schism.checkers.replay.Keep;
 import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.RevisionFilter;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Compact;
@@ -35,6 +38,9 @@ final class RandomRequests {
 
     private static final KeyRange ALL = KeyRange.prefix("k");
 
+    private static final List<Column> SORTABLE =
+            List.of(Column.KEY, Column.VERSION, Column.CREATED, Column.MODIFIED, Column.VALUE);
+
     private final KnownState known;
     private final RandomGenerator random;
     private final WorkloadOptions options;
@@ -55,7 +61,10 @@ final class RandomRequests {
             int extraKey = draw == 0 && known.store.ranges() ? random.nextInt(sizes.keys()) : 0;
             // Sometimes write outside the keys that all clients share. Only range requests read these extra keys, which
             // make range responses large.
-            return extraKey < KnownState.KEYS ? put(key) : new Put("k" + (100 + extraKey), "v" + known.values++);
+            if (draw == 1 && has(Feature.PARTIAL_PUTS)) {
+                return partialPut(key);
+            }
+            return extraKey < KnownState.KEYS ? put(key) : new Put("k" + (100 + extraKey), value());
         }
         if (draw < 13) {
             return new Delete(
@@ -71,12 +80,46 @@ final class RandomRequests {
                 0, new ArrayList<>(IntStream.range(0, KnownState.KEYS).boxed().toList()));
     }
 
+    /** Returns a request that changes many keys in one revision, so that a range read could see half of it. */
+    StoreRequest multiKeyWrite() {
+        if (!known.store.transactions() || random.nextInt(8) == 0) {
+            return new Delete(smallRange(key()), random.nextBoolean());
+        }
+        List<StoreRequest> writes = new ArrayList<>();
+        int first = random.nextInt(KnownState.KEYS);
+        for (int i = 2 + random.nextInt(KnownState.KEYS - 1); i > 0; i--) {
+            int key = (first + i) % KnownState.KEYS;
+            writes.add(
+                    random.nextInt(5) == 0 ? new Delete(KnownState.key(key)) : new Put(KnownState.key(key), value()));
+        }
+        return new Txn(List.of(), writes);
+    }
+
+    /** Returns a read of many keys at the latest revision: a range, or a transaction with comparisons and gets. */
+    StoreRequest multiKeyRead() {
+        if (known.store.transactions() && random.nextInt(3) == 0) {
+            List<StoreRequest> reads = List.of(plainGet(key()), new Get(KnownState.key(key())), plainGet(key()));
+            return new Txn(List.of(comparison(key())), reads, reads);
+        }
+        // A serializable read does not wait for the node to apply entries, so it arrives in the middle of them.
+        Part part = random.nextBoolean() ? Part.ENTRIES : Part.values()[random.nextInt(Part.values().length)];
+        return new Get(ALL, 0, 0, null, part, random.nextBoolean());
+    }
+
+    /** Returns a linearizable read of one key. */
+    Get singleKeyRead() {
+        return new Get(KnownState.key(key()));
+    }
+
     /**
      * Returns a compaction at a revision that a watch has already delivered, so that the checker's change log has no
      * gaps. Half of the time it targets the revision of a delete, because compaction can remove every trace of a
-     * deleted key.
+     * deleted key. Some advance by a single revision, which shows the checker where the previous one was.
      */
     Compact compact() {
+        if (known.compacted > 0 && known.compacted < known.delivered() && random.nextInt(4) == 0) {
+            return new Compact(known.compacted + 1);
+        }
         long deletion = 0;
         for (Entry entry : known.latest) {
             if (entry != null && entry.deleted() && entry.modRevision() <= known.delivered()) {
@@ -112,7 +155,28 @@ final class RandomRequests {
         return new WatchOptions(
                 random.nextBoolean() ? KeyRange.one(KnownState.key(key())) : smallRange(key()),
                 random.nextBoolean(),
-                sizes.watches() / 2);
+                sizes.watches() / 2,
+                has(Feature.EVENT_FILTERS) && random.nextInt(3) == 0
+                        ? (random.nextBoolean() ? EventFilter.PUTS : EventFilter.DELETES)
+                        : EventFilter.ALL);
+    }
+
+    private boolean has(Feature feature) {
+        return options.extras().contains(feature);
+    }
+
+    private String value() {
+        return "v" + known.values++;
+    }
+
+    /**
+     * Returns a put that keeps the lease or the value. Only the last key keeps its value, so that the values of all
+     * other keys identify their writers.
+     */
+    private Put partialPut(int key) {
+        return random.nextInt(3) == 0
+                ? new Put(KnownState.key(KnownState.KEYS - 1), "", lease(), random.nextBoolean(), Keep.VALUE)
+                : new Put(KnownState.key(key), value(), 0, random.nextBoolean(), Keep.LEASE);
     }
 
     private int key() {
@@ -130,14 +194,18 @@ final class RandomRequests {
 
     private Put put(int key) {
         int draw = random.nextInt(10);
-        String value = "v" + known.values++
+        String value = value()
                 + (random.nextInt(200) == 0 ? ".".repeat(ScaleParameters.logUniform(MAX_VALUE_LENGTH, random)) : "");
         return new Put(KnownState.key(key), value, draw == 0 ? lease() : 0, draw > 7);
     }
 
     /** Returns the current lease of a random client, or 0 for none. */
     private long lease() {
-        return known.store.leases() ? known.clients[random.nextInt(known.clients.length)].lease() : 0;
+        long lease = 0;
+        for (int attempt = 0; attempt < 3 && lease == 0 && known.store.leases(); attempt++) {
+            lease = known.clients[random.nextInt(known.clients.length)].lease();
+        }
+        return lease;
     }
 
     private StoreRequest get(int key) {
@@ -153,13 +221,25 @@ final class RandomRequests {
             return new Get(one, 0, 0, null, Part.ENTRIES, true);
         }
         if (draw == 13) {
-            return new Get(smallRange(key), pastRevision(), 0, null, Part.ENTRIES, false);
+            return new Get(
+                    known.store.ranges() && random.nextBoolean() ? ALL : smallRange(key),
+                    pastRevision(),
+                    0,
+                    null,
+                    Part.ENTRIES,
+                    false);
         }
         return plainGet(key);
     }
 
-    /** Returns a recent revision, or 0 for the latest if the store has no historical reads. */
+    /**
+     * Returns a recent revision or one next to the last compaction, or 0 for the latest if the store has no historical
+     * reads.
+     */
     private long pastRevision() {
+        if (known.store.history() && known.compacted > known.oldestWatchable() && random.nextInt(4) == 0) {
+            return known.compacted - random.nextInt(2);
+        }
         return !known.store.history()
                 ? 0
                 : Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
@@ -167,9 +247,7 @@ final class RandomRequests {
 
     /** Returns a read for use inside a transaction. */
     private Get get(int key, int depth) {
-        return options.extras().contains(Feature.HISTORICAL_READS_IN_TRANSACTIONS)
-                        && depth == 0
-                        && random.nextInt(3) == 0
+        return has(Feature.HISTORICAL_READS_IN_TRANSACTIONS) && depth == 0 && random.nextInt(3) == 0
                 ? new Get(KeyRange.one(KnownState.key(key)), pastRevision(), 0, null, Part.ENTRIES, false)
                 : plainGet(key);
     }
@@ -180,20 +258,29 @@ final class RandomRequests {
             return new Get(KnownState.key(key));
         }
         int limit = random.nextInt(4) == 0 ? 1 + random.nextInt(KnownState.KEYS) : 0;
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(has(Feature.REVISION_FILTERS) ? 9 : 8)) {
+            case 8 -> new Get(ALL, 0, limit, random.nextInt(3) == 0 ? order() : null, Part.ENTRIES, false, filter());
             case 0, 1, 2 -> new Get(KnownState.key(key));
             case 3, 4 -> new Get(ALL, 0, limit, null, Part.ENTRIES, false);
             case 5 -> new Get(smallRange(key));
-            case 6 ->
-                new Get(
-                        ALL,
-                        0,
-                        1 + random.nextInt(KnownState.KEYS),
-                        new Order(Column.values()[random.nextInt(Column.values().length)], random.nextBoolean()),
-                        Part.ENTRIES,
-                        false);
+            case 6 -> new Get(ALL, 0, 1 + random.nextInt(KnownState.KEYS), order(), Part.ENTRIES, false);
             default -> new Get(ALL, 0, limit, null, random.nextBoolean() ? Part.COUNT : Part.KEYS, false);
         };
+    }
+
+    private Order order() {
+        return new Order(SORTABLE.get(random.nextInt(SORTABLE.size())), random.nextBoolean());
+    }
+
+    /** Returns a filter whose bounds are revisions of known entries, so that keys lie exactly on them. */
+    private RevisionFilter filter() {
+        long[] bounds = new long[4];
+        for (int i = 1 + random.nextInt(2); i > 0; i--) {
+            int bound = random.nextInt(bounds.length);
+            Entry entry = known.latest[random.nextInt(KnownState.KEYS)];
+            bounds[bound] = entry == null ? known.revision : bound < 2 ? entry.modRevision() : entry.createRevision();
+        }
+        return new RevisionFilter(bounds[0], bounds[1], bounds[2], bounds[3]);
     }
 
     /**
@@ -230,7 +317,7 @@ final class RandomRequests {
     /** Returns a comparison on the key, or occasionally on a small range that starts at it. */
     private Comparison comparison(int key) {
         Comparison one = likelyComparison(key);
-        return options.extras().contains(Feature.RANGE_COMPARISONS) && random.nextInt(8) == 0
+        return has(Feature.RANGE_COMPARISONS) && random.nextInt(8) == 0
                 ? new Comparison(
                         one.key(),
                         one.column(),
@@ -246,7 +333,13 @@ final class RandomRequests {
         Entry entry = latest == null || latest.deleted() ? null : latest;
         Operator sign = random.nextInt(12) < 9 ? Operator.EQUAL : Operator.values()[random.nextInt(4)];
         String name = KnownState.key(key);
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(has(Feature.LEASE_COMPARISONS) ? 6 : 5)) {
+            case 5 ->
+                new Comparison(
+                        name,
+                        Column.LEASE,
+                        sign,
+                        entry == null || random.nextBoolean() ? lease() : Math.max(0, entry.lease()));
             case 0 ->
                 entry == null
                         ? new Comparison(name, Column.VERSION, sign, 0L)

@@ -1,6 +1,7 @@
 package io.schism.workloads.store;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.ElectionRequest.Proclaim;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
@@ -26,8 +27,6 @@ import io.schism.workloads.generate.Task;
 import io.schism.workloads.store.KnownState.ClientState;
 import io.schism.workloads.store.KnownState.LeasePool;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -39,7 +38,7 @@ import java.util.random.RandomGenerator;
  * blocked. If the store supports watches, one client watches all events and one rewatches past events. If it supports
  * leases, some clients of each node keep leases alive, one grants and revokes them, and one contends for locks. If it
  * supports filtered watches, two more clients watch a few keys. All other clients write, and read what was written on
- * another node.
+ * another node. While the run lacks a coverage condition, some of them change their {@link Focus} to provoke it.
  *
  * <p>Many incorrect responses arrive late, after a fault is healed. A client that has waited for one second therefore
  * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a
@@ -48,9 +47,6 @@ import java.util.random.RandomGenerator;
 final class StoreGenerator implements Generator {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
-    private static final long LEASE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** A fake grant time that makes a lease look so old that the client's next request revokes it. */
-    private static final long TO_REVOKE = -2 * LEASE_LIFETIME_NANOS;
 
     /** The time that a client waits for a response before it moves to a spare thread. */
     private static final long HANDOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -68,9 +64,6 @@ final class StoreGenerator implements Generator {
      * The minimum number of clients per node. Only threads beyond this number are kept as spares for blocked clients.
      */
     private static final int MIN_CLIENTS_PER_NODE = 8;
-
-    private static final String LOCK = "lock";
-    private static final String ELECTION = "election";
 
     private final WorkloadOptions options;
     private final int nodes;
@@ -163,13 +156,16 @@ final class StoreGenerator implements Generator {
 
     /**
      * Sends a burst of concurrent transactions from threads that no client is using. Half of those threads stay free,
-     * so that a client whose request hangs can continue on one of them.
+     * so that a client whose request hangs can continue on one of them. A burst is at most a quarter of what the store
+     * has written since the previous one, so that it does not bury a slow machine.
      */
     private Next burst(Context context) {
         KnownState after = known.copy();
         if (known.burstLeft == 0) {
             after.burstStart = context.time();
-            after.burstLeft = Math.min(sizes.burst(), (context.threads() - known.clients.length) / 2);
+            after.burstRevision = known.revision;
+            long affordable = Math.min(sizes.burst(), (known.revision - known.burstRevision) / 4);
+            after.burstLeft = (int) Math.min(affordable, (context.threads() - known.clients.length) / 2);
             return new StoreGenerator(options, sizes, after).next(context);
         }
         int thread = spareThread(context, --after.burstLeft % nodes);
@@ -191,15 +187,18 @@ final class StoreGenerator implements Generator {
                 sent + POLL_INTERVAL_NANOS <= time && known.lastReadRevision[client % nodes] < known.revision;
             case LEASE_CHURNER, FILTERED_WATCHER, FUTURE_WATCHER -> sent + POLL_INTERVAL_NANOS <= time;
             case LEASE_KEEPER -> sent + Math.min(POLL_INTERVAL_NANOS, MIN_TTL.toNanos() / 3 / pool()) <= time;
-            // Stop requesting locks shortly before the main phase ends. No client releases a lock afterwards, so
-            // waiting for one would look like an outage.
-            case LOCKER ->
-                time + HANDOFF_NANOS < options.timeLimit().toNanos()
-                        || state.held() != null
-                        || state.granted() == TO_REVOKE;
+            case LOCKER -> mayLock(time) || LockRequests.unfinished(state);
             case PAST_WATCHER -> sent + 3 * POLL_INTERVAL_NANOS <= time;
             default -> true;
         };
+    }
+
+    /**
+     * Returns false shortly before the main phase ends. No client releases a lock afterwards, so waiting for one would
+     * look like an outage.
+     */
+    private boolean mayLock(long time) {
+        return time + HANDOFF_NANOS < options.timeLimit().toNanos();
     }
 
     /**
@@ -232,11 +231,11 @@ final class StoreGenerator implements Generator {
                     case FILTERED_WATCHER -> watch(after, client, random);
                     case FUTURE_WATCHER -> lookAhead(after, node, random);
                     case PAST_WATCHER -> lookBack(after, context.time(), random);
-                    case LEASE_CHURNER -> changeLease(after, client, context.time(), random);
+                    case LEASE_CHURNER -> LeaseRequests.next(after, client, context.time(), random);
                     case LEASE_KEEPER -> keepLeases(after, client);
-                    case LOCKER -> lockRequest(after, client, context.time(), random);
+                    case LOCKER -> LockRequests.next(after, client, context.time(), random, options);
                     case READER -> probeRead(after, node);
-                    case READER_WRITER -> readOrWrite(after, node, random);
+                    case READER_WRITER -> steered(after, client, context, random);
                 };
         after.clients[client] = after.clients[client].withRequest(request, context.time());
         return new Emit(
@@ -332,8 +331,26 @@ final class StoreGenerator implements Generator {
         return new Changes(after.ahead[node], false);
     }
 
-    private StoreRequest readOrWrite(KnownState after, int node, RandomGenerator random) {
+    /** Returns the request that the client's {@link Focus} calls for, or else a read or a write. */
+    private StoreRequest steered(KnownState after, int client, Context context, RandomGenerator random) {
         RandomRequests requests = new RandomRequests(after, random, options, sizes);
+        Focus focus = Focus.of(client / nodes, context, known.store).orElse(null);
+        if (LockRequests.unfinished(after.clients[client]) || (focus == Focus.LOCKS && mayLock(context.time()))) {
+            return LockRequests.next(after, client, context.time(), random, options);
+        }
+        if (focus == Focus.SUCCESSIVE_READS) {
+            return requests.singleKeyRead();
+        }
+        if (focus == Focus.MULTI_KEY_READS) {
+            return requests.multiKeyRead();
+        }
+        return focus == Focus.MULTI_KEY_WRITES
+                ? requests.multiKeyWrite()
+                : readOrWrite(after, client % nodes, requests, random);
+    }
+
+    private static StoreRequest readOrWrite(
+            KnownState after, int node, RandomRequests requests, RandomGenerator random) {
         int unread = after.unread[node];
         // Sometimes write although keys are waiting to be read. Otherwise the fastest node would do all the writes.
         if (unread == 0 || random.nextInt(5) == 0) {
@@ -342,58 +359,6 @@ final class StoreGenerator implements Generator {
         int key = Integer.numberOfTrailingZeros(unread);
         after.unread[node] &= ~(1 << key);
         return requests.read(key);
-    }
-
-    /**
-     * Returns a client's next lease request. Depending on its ID, a lease is kept alive, left to expire, or revoked
-     * early. Each lease has keys attached.
-     */
-    private static StoreRequest changeLease(KnownState after, int client, long time, RandomGenerator random) {
-        ClientState state = after.clients[client];
-        long age = time - state.granted();
-        int style = (int) (state.lease() % 3);
-        if (style == 1 && state.sent() < state.granted()) {
-            return AbandonedLeases.mark(state.lease(), "v" + after.values++);
-        }
-        if (state.lease() == 0 || (style == 1 && age > LEASE_LIFETIME_NANOS / 5)) {
-            return new Grant(random.nextBoolean() ? 2 : 8); // leave the previous lease to expire
-        }
-        if (style != 1 && age > (style == 0 ? LEASE_LIFETIME_NANOS : LEASE_LIFETIME_NANOS / 10)) {
-            return new Revoke(state.lease());
-        }
-        return useLease(after, state.lease(), random);
-    }
-
-    /** Sends a keep-alive or attaches keys. All leases use the same keys, so keys move between leases. */
-    private static StoreRequest useLease(KnownState after, long lease, RandomGenerator random) {
-        if (random.nextInt(3) > 0) {
-            return new KeepAlive(lease);
-        }
-        int first = random.nextInt(8);
-        List<StoreRequest> puts = new ArrayList<>();
-        for (int key = first + (random.nextInt(8) == 0 ? ScaleParameters.logUniform(100, random) : 1);
-                key > first;
-                key--) {
-            puts.add(new Put("lease" + key, "v" + after.values++, lease, false));
-        }
-        return puts.size() == 1 ? puts.get(0) : new Txn(List.of(), puts);
-    }
-
-    private static StoreRequest lockRequest(KnownState after, int client, long time, RandomGenerator random) {
-        ClientState state = after.clients[client];
-        AcquireResponse held = state.held();
-        if (state.lease() == 0) {
-            return new Grant(10);
-        }
-        if (held != null) {
-            boolean election = held.key().startsWith(ELECTION);
-            return new Release(election, election ? ELECTION : LOCK, held.key(), held.created(), state.lease());
-        }
-        if (time - state.granted() > LEASE_LIFETIME_NANOS) {
-            return new Revoke(state.lease());
-        }
-        boolean election = random.nextInt(4) == 0;
-        return new Acquire(election, election ? ELECTION : LOCK, state.lease(), election ? "v" + after.values++ : "");
     }
 
     @Override
@@ -433,7 +398,7 @@ final class StoreGenerator implements Generator {
             after.clients[client] = state.holding(acquired);
         } else if (request instanceof Release) {
             after.clients[client] = state.holding(null);
-        } else if (request instanceof Revoke) {
+        } else if (request instanceof Revoke revoke && revoke.lease() == state.lease()) {
             after.clients[client] = state.withLease(0, time);
         } else if (request instanceof Compact compact) {
             after.compacted = Math.max(after.compacted, compact.at());
@@ -448,11 +413,18 @@ final class StoreGenerator implements Generator {
      */
     private void onFailure(
             KnownState after, int client, StoreRequest request, Operation.Type outcome, boolean notFound) {
-        boolean gone = notFound || (request instanceof KeepAlive && outcome == Operation.Type.FAIL);
-        boolean inDoubt = request instanceof Acquire || request instanceof Release || request instanceof Revoke;
         ClientState state = after.clients[client];
-        after.clients[client] =
-                gone ? state.withLease(0, 0) : inDoubt ? state.withLease(state.lease(), TO_REVOKE) : state.completed();
+        boolean holds = state.held() != null;
+        boolean ownLease = !(request instanceof Revoke revoke) || revoke.lease() == state.lease();
+        boolean gone = (notFound && ownLease && !(request instanceof Proclaim))
+                || (request instanceof KeepAlive && outcome == Operation.Type.FAIL);
+        boolean inDoubt = request instanceof Acquire
+                || request instanceof Release
+                || (request instanceof Revoke && ownLease)
+                || (holds && outcome == Operation.Type.INFO);
+        after.clients[client] = gone
+                ? state.withLease(0, 0)
+                : inDoubt ? state.withLease(state.lease(), LockRequests.TO_REVOKE) : state.completed();
         onCompletion(after, client, request, outcome);
     }
 

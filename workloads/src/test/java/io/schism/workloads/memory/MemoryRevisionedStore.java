@@ -179,7 +179,10 @@ final class MemoryRevisionedStore implements Keyspace {
             Entry change = log.get(i);
             boolean bugStrikes = i % BUG_PERIOD == BUG_PERIOD - 1 && from > 1;
             boolean lost = bug == Bug.EVENTS_LOST || (bug == Bug.EVENTS_OF_ONE_KEY_LOST && keys.end() == null);
-            if (change.modRevision() >= from && keys.contains(change.key()) && !(bugStrikes && lost)) {
+            if (change.modRevision() >= from
+                    && keys.contains(change.key())
+                    && watched.events().accepts(change.deleted())
+                    && !(bugStrikes && lost)) {
                 delivered.add(change);
                 int before = (int) change.modRevision() - (bugStrikes && bug == Bug.PREVIOUS_VALUES_OLD ? 2 : 1);
                 Optional.ofNullable(states.get(before).get(change.key())).ifPresent(previous::add);

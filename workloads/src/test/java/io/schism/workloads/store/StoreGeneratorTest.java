@@ -6,6 +6,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.LockStore;
+import io.schism.workloads.client.RangeStore;
+import io.schism.workloads.client.TransactionalStore;
 import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
@@ -14,8 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StoreGeneratorTest {
     /** The index of the thread that contends for locks, given eight threads on one node. */
@@ -28,6 +34,7 @@ class StoreGeneratorTest {
     private static final int READER = 4;
 
     private static final int READER_WRITER = 1;
+    private static final int STEERABLE = 3;
     private static final long SECOND = 1_000_000_000;
 
     @Test
@@ -112,6 +119,42 @@ class StoreGeneratorTest {
                         .next(late))
                 .as("the completion of the first request must not complete the second")
                 .isNotInstanceOf(Emit.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"contended-lock, grant", "successive-read, get", "range-during-write, get txn delete"})
+    void sendsOnlyWhatProvokesALackingConditionInItsTurn(String condition, String functions) {
+        Generator generator = new StoreGenerator(
+                WorkloadOptions.builder()
+                        .nodes(1)
+                        .concurrency(8)
+                        .capabilities(Set.of(LockStore.class, RangeStore.class, TransactionalStore.class))
+                        .build(),
+                ScaleParameters.of(1));
+        List<Set<String>> steered = new ArrayList<>();
+        for (int turn = 0; turn < Focus.values().length; turn++) {
+            Context context = onlyFree(STEERABLE, 8).at(2 * SECOND * turn);
+            assertThat(functions(generator, context))
+                    .as("while nothing is lacking")
+                    .contains("put");
+            assertThat(functions(
+                            generator,
+                            onlyFree(READER_WRITER, 8).at(context.time()).lacking(Set.of(condition))))
+                    .as("a client that is never steered")
+                    .contains("put");
+            steered.add(functions(generator, context.lacking(Set.of(condition))));
+        }
+
+        assertThat(steered.stream().filter(sent -> !sent.contains("put")).flatMap(Set::stream))
+                .hasSameElementsAs(List.of(functions.split(" ")));
+    }
+
+    /** Returns the functions of the first request for many random values. */
+    private static Set<String> functions(Generator generator, Context context) {
+        return Stream.iterate(context, Context::reseeded)
+                .limit(100)
+                .map(each -> ((Emit) generator.next(each)).operation().f())
+                .collect(Collectors.toSet());
     }
 
     private static WorkloadOptions options(int threads, boolean leases) {

@@ -19,6 +19,7 @@ import io.schism.workloads.memory.MemoryCluster;
 import io.schism.workloads.memory.SimulatedRun;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,21 @@ class StoreWorkloadTest {
 
         assertThat(count(all, "compact", "")).isPositive();
         assertThat(count(all, "txn", "at=")).isPositive();
+        Map.of(
+                        "filter=",
+                        "get",
+                        "keep=value",
+                        "put",
+                        "keep=lease",
+                        "put",
+                        ", lease, ",
+                        "txn",
+                        "only=deletes",
+                        "changes")
+                .forEach((option, f) -> {
+                    assertThat(count(all, f, option)).as(option).isPositive();
+                    assertThat(count(none, f, option)).as(option).isZero();
+                });
         assertThat(count(none, "compact", "")).isZero();
         assertThat(count(none, "txn", "at=")).isZero();
     }

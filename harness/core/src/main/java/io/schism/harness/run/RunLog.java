@@ -368,6 +368,11 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         return coverage.uncovered();
     }
 
+    /** Returns the ids of the coverage conditions that the workload should provoke more often. Does not block. */
+    Set<String> lackingLoad() {
+        return coverage.lackingLoad();
+    }
+
     @Override
     public boolean nearMissSince(Duration time) {
         return coverage.nearMissSince(time.toNanos());

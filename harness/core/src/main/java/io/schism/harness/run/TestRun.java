@@ -332,6 +332,7 @@ public final class TestRun {
                 workloadEngine.stop(); // stop() was called before the engine existed
             }
             progress.follow(workloadEngine);
+            workloadEngine.steerBy(log::lackingLoad);
             environment.onLoss(() -> {
                 environment
                         .lossReason()

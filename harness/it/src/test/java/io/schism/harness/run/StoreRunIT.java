@@ -92,7 +92,8 @@ class StoreRunIT {
                         .settings(Map.of("snapshot-threshold", "7"))
                         .build()
                         .settings())
-                .isEqualTo(Map.of("snapshot-threshold", "7", "catch-up-entries", "500"));
+                .containsOnlyKeys("snapshot-threshold", "catch-up-entries")
+                .containsEntry("snapshot-threshold", "7");
         assertThat(store("etcd").faults("kill").build().settings()).isEmpty();
     }
 

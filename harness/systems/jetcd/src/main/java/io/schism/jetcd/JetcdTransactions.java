@@ -134,7 +134,8 @@ final class JetcdTransactions implements Transactions {
                     case VERSION -> CmpTarget.version((Long) comparison.operand());
                     case CREATED -> CmpTarget.createRevision((Long) comparison.operand());
                     case MODIFIED -> CmpTarget.modRevision((Long) comparison.operand());
-                    case KEY -> throw new IllegalArgumentException("the key column cannot be used in a comparison");
+                    case KEY, LEASE ->
+                        throw new IllegalArgumentException("jetcd cannot compare the " + comparison.column());
                 };
         Cmp.Op sign =
                 switch (comparison.sign()) {

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,7 @@ public final class Engine implements AutoCloseable {
     private Context context;
     private Generator generator;
     private BooleanSupplier holding = () -> false;
+    private Supplier<Set<String>> lacking = Set::of;
     private int pendingCount;
     private long nextCheck;
     private boolean exhausted;
@@ -90,6 +93,14 @@ public final class Engine implements AutoCloseable {
         }
         this.context = Context.of(options.concurrency(), options.seed());
         this.generator = at -> Generator.Next.exhausted();
+    }
+
+    /**
+     * Sets the source of the coverage conditions that generators see as {@linkplain Context#lacks lacking}. It is polled
+     * under the engine's lock and must not block. Call before {@link #run}.
+     */
+    public void steerBy(Supplier<Set<String>> conditions) {
+        lacking = conditions;
     }
 
     /**
@@ -153,7 +164,7 @@ public final class Engine implements AutoCloseable {
             if (processCompletions()) {
                 continue;
             }
-            context = context.at(clock.nanos());
+            context = context.at(clock.nanos()).lacking(lacking.get());
             expireBackoffs();
             abandonOverdue(0);
             if (problem != null) {

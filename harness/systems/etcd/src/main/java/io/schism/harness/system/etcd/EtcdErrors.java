@@ -3,6 +3,7 @@ package io.schism.harness.system.etcd;
 import io.grpc.Status;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Classifies etcd's gRPC errors by status code, and by text only where two errors share a code. The classification
@@ -13,12 +14,22 @@ import java.util.Objects;
  * applied. Unexpected codes map to {@link Kind#OTHER}, which is indeterminate.
  */
 final class EtcdErrors {
+    /**
+     * The errors of a put with ignore_value or ignore_lease, a lock and a proclaim whose key does not exist. None has
+     * the code {@code NOT_FOUND}.
+     */
+    private static final Set<String> MISSING_KEY =
+            Set.of("etcdserver: key not found", "mutex: session is expired", "election: not leader");
+
     private EtcdErrors() {}
 
     static Kind kindOf(Status status) {
         String text = Objects.requireNonNullElse(status.getDescription(), "");
         if (text.equals("etcdserver: rpc not supported for learner")) {
             return Kind.NOT_LEADER; // rejected before it was proposed; the status code changed in 3.6
+        }
+        if (MISSING_KEY.contains(text)) {
+            return Kind.NOT_FOUND;
         }
         if (status.getCode() == Status.Code.UNKNOWN && text.equals("channel closed")) {
             return Kind.UNAVAILABLE; // grpc-java's Netty transport reports a lost connection this way

@@ -14,6 +14,8 @@ import java.util.Set;
  * {@code --set known-bugs}.
  */
 enum EtcdIssue {
+    /** A lock is granted to a client whose lease ended while it waited. */
+    LOCK_WITHOUT_KEY("11456", "3.5.0"),
     /** A progress notification can overtake events that have not been delivered yet. */
     PROGRESS("15220", "3.4.25 3.5.8", Feature.PROGRESS),
     /** A leader that resumes after a pause revokes leases that were kept alive through the new leader. */

@@ -74,9 +74,16 @@ public final class EtcdProvider
         return EtcdSettings.ALL;
     }
 
+    /**
+     * Returns settings under which a member that is partitioned for a few seconds needs a snapshot, while a shorter
+     * outage is still repaired from the log. The rate of writes grows with the number of processors, and so do both.
+     */
     @Override
     public Map<String, String> frequentSnapshotSettings() {
-        return Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "500", EtcdSettings.CATCH_UP_ENTRIES.name(), "500");
+        int processors = Math.max(2, Runtime.getRuntime().availableProcessors());
+        return Map.of(
+                EtcdSettings.SNAPSHOT_THRESHOLD.name(), String.valueOf(Math.min(500, 50 * processors)),
+                EtcdSettings.CATCH_UP_ENTRIES.name(), String.valueOf(Math.min(500, 100 * processors)));
     }
 
     /**

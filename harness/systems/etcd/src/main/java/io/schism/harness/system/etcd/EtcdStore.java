@@ -1,17 +1,14 @@
 package io.schism.harness.system.etcd;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.CampaignRequest;
-import io.etcd.jetcd.api.CampaignResponse;
+import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.DeleteRangeResponse;
-import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.LeaderKey;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -21,18 +18,18 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.ResignRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.lock.LockGrpc;
-import io.etcd.jetcd.api.lock.LockRequest;
-import io.etcd.jetcd.api.lock.LockResponse;
-import io.etcd.jetcd.api.lock.UnlockRequest;
+import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
 import io.schism.checkers.replay.Comparison;
+import io.schism.checkers.replay.ElectionRequest;
 import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.EventFilter;
+import io.schism.checkers.replay.Keep;
 import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.RevisionFilter;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Column;
@@ -48,7 +45,6 @@ import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreRequest.WatchOptions;
 import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.DeleteResult;
 import io.schism.checkers.replay.StoreResponse.EmptyResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
@@ -74,8 +70,13 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     /** Interval between a watch's progress requests. */
     private static final long PROGRESS_INTERVAL_NANOS = 20_000_000;
 
+    // jetcd's protocol classes lack lease comparisons. These are their numbers in etcd's rpc.proto.
+    private static final int LEASE_TARGET = 4;
+    private static final int LEASE_FIELD = 8;
+
     private final PinnedChannel channel;
     private final EtcdLeases leases;
+    private final EtcdLocks locks;
     private final boolean serializable;
     private final Set<EtcdIssue> checkedIssues;
 
@@ -88,6 +89,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> checkedIssues) {
         this.channel = channel;
         this.leases = leases;
+        this.locks = new EtcdLocks(channel, checkedIssues.contains(EtcdIssue.LOCK_WITHOUT_KEY));
         this.serializable = serializable;
         this.checkedIssues = checkedIssues;
     }
@@ -135,10 +137,13 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                     .getRevision());
         }
         if (request instanceof Acquire acquire) {
-            return acquire.election() ? campaign(acquire) : lock(acquire);
+            return locks.acquire(acquire);
         }
         if (request instanceof Release release) {
-            return new EmptyResponse(release.election() ? resign(release) : unlock(release));
+            return locks.release(release);
+        }
+        if (request instanceof ElectionRequest election) {
+            return locks.execute(election);
         }
         throw new IllegalArgumentException("not a unary request: " + request);
     }
@@ -167,12 +172,22 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
         }
         // Insert the real watch at a varying position among the idle ones. If etcd mishandles the watches beyond some
         // count, the real watch is then sometimes among them.
-        watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
+        watches.add(
+                (int) (from % (watches.size() + 1)),
+                filtered(watch(watched.keys(), from, watched.previous()), watched.events()));
         return toWatchStream(GrpcWatchStream.open(channel, watches));
     }
 
     private static WatchCreateRequest watch(KeyRange keys, long from, boolean previous) {
         return GrpcWatchStream.watch(Bytes.of(keys.first()), end(keys), from, previous);
+    }
+
+    private static WatchCreateRequest filtered(WatchCreateRequest watch, EventFilter events) {
+        return events == EventFilter.ALL
+                ? watch
+                : watch.toBuilder()
+                        .addFilters(events == EventFilter.PUTS ? FilterType.NODELETE : FilterType.NOPUT)
+                        .build();
     }
 
     private WatchStream toWatchStream(GrpcWatchStream stream) {
@@ -213,55 +228,6 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
         return new WatchResponse(changes.get(changes.size() - 1).modRevision(), changes, previous);
     }
 
-    private StoreResponse lock(Acquire acquire) {
-        LockResponse response = channel.call(
-                LockGrpc.getLockMethod(),
-                LockRequest.newBuilder()
-                        .setName(Bytes.of(acquire.name()))
-                        .setLease(acquire.lease())
-                        .build());
-        return new AcquireResponse(
-                response.getHeader().getRevision(), response.getKey().toStringUtf8(), 0);
-    }
-
-    private long unlock(Release release) {
-        return channel.call(
-                        LockGrpc.getUnlockMethod(),
-                        UnlockRequest.newBuilder()
-                                .setKey(Bytes.of(release.key()))
-                                .build())
-                .getHeader()
-                .getRevision();
-    }
-
-    private StoreResponse campaign(Acquire acquire) {
-        CampaignResponse response = channel.call(
-                ElectionGrpc.getCampaignMethod(),
-                CampaignRequest.newBuilder()
-                        .setName(Bytes.of(acquire.name()))
-                        .setLease(acquire.lease())
-                        .setValue(Bytes.of(acquire.value()))
-                        .build());
-        return new AcquireResponse(
-                response.getHeader().getRevision(),
-                response.getLeader().getKey().toStringUtf8(),
-                response.getLeader().getRev());
-    }
-
-    private long resign(Release release) {
-        return channel.call(
-                        ElectionGrpc.getResignMethod(),
-                        ResignRequest.newBuilder()
-                                .setLeader(LeaderKey.newBuilder()
-                                        .setName(Bytes.of(release.name()))
-                                        .setKey(Bytes.of(release.key()))
-                                        .setRev(release.created())
-                                        .setLease(release.lease()))
-                                .build())
-                .getHeader()
-                .getRevision();
-    }
-
     // Requests
 
     private RangeRequest range(Get get) {
@@ -273,6 +239,13 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                 .setKeysOnly(get.part() == Part.KEYS)
                 .setCountOnly(get.part() == Part.COUNT)
                 .setSerializable(serializable || get.serializable());
+        RevisionFilter filter = get.filter();
+        if (filter != null) {
+            range.setMinModRevision(filter.minModified())
+                    .setMaxModRevision(filter.maxModified())
+                    .setMinCreateRevision(filter.minCreated())
+                    .setMaxCreateRevision(filter.maxCreated());
+        }
         if (get.order() != null) {
             range.setSortOrder(
                             get.order().descending() ? RangeRequest.SortOrder.DESCEND : RangeRequest.SortOrder.ASCEND)
@@ -288,6 +261,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
             case CREATED -> RangeRequest.SortTarget.CREATE;
             case MODIFIED -> RangeRequest.SortTarget.MOD;
             case VALUE -> RangeRequest.SortTarget.VALUE;
+            case LEASE -> throw new IllegalArgumentException("etcd cannot sort by lease");
         };
     }
 
@@ -297,6 +271,8 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                 .setValue(Bytes.of(put.value()))
                 .setLease(put.lease())
                 .setPrevKv(put.previous())
+                .setIgnoreValue(put.keep() == Keep.VALUE)
+                .setIgnoreLease(put.keep() == Keep.LEASE)
                 .build();
     }
 
@@ -360,6 +336,16 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                 compare.setTarget(Compare.CompareTarget.CREATE)
                         .setCreateRevision(number)
                         .build();
+            case LEASE ->
+                compare.setTargetValue(LEASE_TARGET)
+                        .setUnknownFields(UnknownFieldSet.newBuilder()
+                                .addField(
+                                        LEASE_FIELD,
+                                        UnknownFieldSet.Field.newBuilder()
+                                                .addVarint(number)
+                                                .build())
+                                .build())
+                        .build();
             default ->
                 compare.setTarget(Compare.CompareTarget.MOD)
                         .setModRevision(number)
@@ -417,7 +403,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
         return pairs.stream().map(EtcdStore::entry).toList();
     }
 
-    private static Entry entry(KeyValue pair) {
+    static Entry entry(KeyValue pair) {
         return new Entry(
                 pair.getKey().toStringUtf8(),
                 pair.getModRevision(),

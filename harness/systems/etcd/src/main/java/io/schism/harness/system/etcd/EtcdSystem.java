@@ -415,7 +415,13 @@ final class EtcdSystem
                             .PROGRESS); // API servers work around old etcd versions and compact on their own
         }
         return Stream.concat(
-                        Stream.of(RevisionedStore.Feature.RANGE_COMPARISONS),
+                        Stream.of(
+                                RevisionedStore.Feature.RANGE_COMPARISONS,
+                                RevisionedStore.Feature.LEASE_COMPARISONS,
+                                RevisionedStore.Feature.REVISION_FILTERS,
+                                RevisionedStore.Feature.EVENT_FILTERS,
+                                RevisionedStore.Feature.PARTIAL_PUTS,
+                                RevisionedStore.Feature.LEADER_REQUESTS),
                         checkedIssues.stream().flatMap(issue -> issue.extra().stream()))
                 .collect(Collectors.toSet());
     }

@@ -1,0 +1,63 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Get;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a store rejects a revision as compacted only if it is. Others may compact the store too, so the history
+ * does not show the compaction revision. It does bound it: a compaction succeeds only above the previous one, so if
+ * revision R was compacted, no later compaction up to R + 1 can succeed. Not thread-safe.
+ */
+final class CompactionCheck {
+    private final Violations violations;
+
+    /** Maps each compaction in flight to the rejection that rules out its success. */
+    private final Map<Call, Rejection> doomed = new HashMap<>();
+
+    private @Nullable Rejection highest;
+
+    /** A read or a watch that failed because its revision was compacted. */
+    private record Rejection(Call call, long revision) {}
+
+    CompactionCheck(Violations violations) {
+        this.violations = violations;
+    }
+
+    void invoked(Call call) {
+        if (call.request() instanceof Compact compact && highest != null && compact.at() <= highest.revision + 1) {
+            doomed.put(call, highest);
+        }
+    }
+
+    void completed(Call call) {
+        Operation completion = call.completion();
+        if (call.request() instanceof Compact) {
+            Rejection rejection = doomed.remove(call);
+            if (rejection != null && completion.type() == Operation.Type.OK) {
+                report(call, rejection);
+            }
+        } else if (completion.errorKind() == ErrorKind.COMPACTED) {
+            long revision = call.request() instanceof Get get
+                    ? get.at()
+                    : call.request() instanceof Changes watch ? watch.from() : 0;
+            if (revision > (highest == null ? 0 : highest.revision)) {
+                highest = new Rejection(call, revision);
+            }
+        }
+    }
+
+    private void report(Call compaction, Rejection rejection) {
+        Operation failure = rejection.call.completion();
+        String message = "Wrong compaction revision: " + failure.source() + " rejected revision " + rejection.revision
+                + " as compacted" + Witnesses.time(failure) + ", but " + compaction + " succeeded afterwards"
+                + Witnesses.time(compaction.completion());
+        violations.add(PendingViolation.of("wrong-response", compaction, message, null, compaction.revision())
+                .withCall(rejection.call));
+    }
+}

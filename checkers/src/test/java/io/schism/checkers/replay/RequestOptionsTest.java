@@ -1,0 +1,144 @@
+package io.schism.checkers.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Lines;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Checks the less common requests and options, each on a correct history and on one with a seeded bug. */
+class RequestOptionsTest {
+    /** Writes a at revision 2 with a lease, and b at revision 3. */
+    private static final String WRITES = """
+            0 invoke put {"key":"a","value":"x","lease":7}
+            0 ok put {"at":2}
+            0 invoke put {"key":"b","value":"y"}
+            0 ok put {"at":3}
+            9 invoke changes {"from":1}
+            9 ok changes {"at":3,"changes":[["a",2,"x",1,2,7],["b",3,"y",1,3]]}
+            """;
+
+    /** Elects e/1 at revision 2, and queues e/2 at revision 3. */
+    private static final String ELECTION = """
+            0 invoke campaign {"name":"e","lease":1,"value":"v0"}
+            0 ok campaign {"at":2,"key":"e/1","created":2}
+            1 invoke campaign {"name":"e","lease":2,"value":"v1"}
+            9 invoke changes {"from":1}
+            9 ok changes {"at":3,"changes":[["e/1",2,"v0",1,2,1],["e/2",3,"v1",1,3,2]]}
+            """;
+
+    /** A history with a placeholder, its correct and its wrong content, and the resulting message. */
+    enum Row {
+        REVISION_FILTER(WRITES + """
+                1 invoke get {"key":"a","to":"c","limit":1,"filter":[3,0,0,3]}
+                1 ok get {"at":3,"count":2%s}
+                """, ",\"entries\":[[\"b\",3,\"y\",1,3]]", "", "no entry for b"),
+        LEASE_COMPARISON(WRITES + """
+                1 invoke txn {"if":[["a","lease","=",8]]}
+                1 ok txn {"at":3,"succeeded":%s}
+                """, "false", "true", "expected succeeded=false"),
+        IGNORE_LEASE(WRITES + """
+                1 invoke put {"key":"a","value":"z","keep":"lease"}
+                1 ok put {"at":4}
+                9 invoke changes {"from":4}
+                9 ok changes {"at":4,"changes":[["a",4,"z",2,2%s]]}
+                """, ",7", "", "expected PUT a=z (lease=7)"),
+        IGNORE_LEASE_OF_A_MISSING_KEY(WRITES + """
+                1 invoke put {"key":"c","value":"z"%s}
+                1 ok put {"at":4}
+                9 invoke changes {"from":4}
+                9 ok changes {"at":4,"changes":[["c",4,"z",1,4]]}
+                """, "", ",\"keep\":\"lease\"", "the key did not exist"),
+        INDETERMINATE_IGNORE_VALUE(WRITES + """
+                1 invoke put {"key":"a","value":"","keep":"value"}
+                1 info put null
+                9 invoke changes {"from":4}
+                9 ok changes {"at":5,"changes":[["a",4,"x",2,2]%s]}
+                """, "", ",[\"a\",5,\"x\",3,2]", "needed to explain another change"),
+        EVENT_FILTER(WRITES + """
+                1 invoke changes {"key":"a","to":"c","from":1,"only":"deletes"}
+                1 ok changes {"at":3,"changes":[%s]}
+                """, "", "[\"b\",3,\"y\",1,3]", "Unexpected event at revision 3"),
+        COMPACTION_REVISION(WRITES + """
+                1 invoke get {"key":"a","at":%s}
+                1 fail get null
+                1 invoke compact {"at":3}
+                1 ok compact {"at":3}
+                """, "1", "2", "rejected revision 2 as compacted"),
+        LEADER(ELECTION + """
+                2 invoke get-leader {"name":"e"}
+                2 ok get-leader {"at":3,"count":1,"entries":[%s]}
+                """, "[\"e/1\",2,\"v0\",1,2,1]", "[\"e/2\",3,\"v1\",1,3,2]", "expected the oldest candidate"),
+        PROCLAIM(ELECTION + """
+                0 invoke proclaim {"name":"e","key":"e/1","created":%s,"lease":1,"value":"v2"}
+                0 ok proclaim {"at":4}
+                9 invoke changes {"from":4}
+                9 ok changes {"at":4,"changes":[["e/1",4,"v2",2,2,1]]}
+                """, "2", "1", "with create_revision=2"),
+        LOCK_WITHOUT_ITS_KEY(WRITES + """
+                1 invoke lock {"name":"l","lease":1}
+                1 ok lock {"at":3,"key":"l/1","exists":%s}
+                """, "false", "true", "that key did not exist");
+
+        private final String history;
+        private final String correct;
+        private final String wrong;
+        private final String message;
+
+        Row(String history, String correct, String wrong, String message) {
+            this.history = history;
+            this.correct = correct;
+            this.wrong = wrong;
+            this.message = message;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void detectsSeededBugAndPassesControl(Row row) {
+        CheckResult control = check(row.history.formatted(row.correct));
+        CheckResult seeded = check(row.history.formatted(row.wrong));
+
+        assertThat(control.verdict()).as(control.reason()).isEqualTo(Verdict.VALID);
+        assertThat(seeded.verdict()).as(seeded.reason()).isEqualTo(Verdict.INVALID);
+        assertThat(seeded.reason()).contains(row.message);
+    }
+
+    @Test
+    void readsMemberNamesOfEarlierReleases() {
+        Map<String, Object> watch = Map.of("key", "a", "from", 2L, "anew", true, "beside", 3L);
+        Map<String, Object> txn = Map.of("then", List.of(List.of("put", Map.of("key", "a", "value", "x"))));
+        Map<String, Object> response = Map.of("at", 2L, "succeeded", true, "answers", List.of(Map.of("at", 2L)));
+
+        assertThat(StoreRequest.of("changes", watch).json())
+                .isEqualTo(Map.of("key", "a", "from", 2L, "reopen", true, "idle", 3L));
+        assertThat(StoreText.of("changes", watch, null)).contains("watch a from revision 2");
+        assertThat(StoreText.of("txn", txn, response)).contains("txn {put a=x} → revision 2: succeeded=true {ok}");
+    }
+
+    /** Checks a history in which every failure is that of a compacted revision. */
+    private static CheckResult check(String lines) {
+        History history = History.of(Lines.history(lines).operations().stream()
+                .map(op -> op.type() != Operation.Type.FAIL
+                        ? op
+                        : new Operation(
+                                op.index(),
+                                op.time(),
+                                op.process(),
+                                op.type(),
+                                op.f(),
+                                null,
+                                null,
+                                "compacted: too old"))
+                .toList());
+        return new Replay().check(history, Budget.ofDefaults());
+    }
+}
