@@ -2,7 +2,6 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
 import java.util.HashMap;
@@ -10,9 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a store rejects a revision as compacted only if it is. Others may compact the store too, so the history
+ * Checks that a store rejects a read as compacted only if it is. Others may compact the store too, so the history
  * does not show the compaction revision. It does bound it: a compaction succeeds only above the previous one, so if
- * revision R was compacted, no later compaction up to R + 1 can succeed. Not thread-safe.
+ * revision R was compacted, no later compaction up to R + 1 can succeed.
+ *
+ * <p>Watches are left to {@link StuckWatches}. Not thread-safe.
  */
 final class CompactionCheck {
     private final Violations violations;
@@ -22,7 +23,7 @@ final class CompactionCheck {
 
     private @Nullable Rejection highest;
 
-    /** A read or a watch that failed because its revision was compacted. */
+    /** A read that failed because its revision was compacted. */
     private record Rejection(Call call, long revision) {}
 
     CompactionCheck(Violations violations) {
@@ -42,13 +43,10 @@ final class CompactionCheck {
             if (rejection != null && completion.type() == Operation.Type.OK) {
                 report(call, rejection);
             }
-        } else if (completion.errorKind() == ErrorKind.COMPACTED) {
-            long revision = call.request() instanceof Get get
-                    ? get.at()
-                    : call.request() instanceof Changes watch ? watch.from() : 0;
-            if (revision > (highest == null ? 0 : highest.revision)) {
-                highest = new Rejection(call, revision);
-            }
+        } else if (completion.errorKind() == ErrorKind.COMPACTED
+                && call.request() instanceof Get get
+                && get.at() > (highest == null ? 0 : highest.revision)) {
+            highest = new Rejection(call, get.at());
         }
     }
 

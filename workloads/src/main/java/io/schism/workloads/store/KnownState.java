@@ -45,6 +45,11 @@ final class KnownState {
     /** Per node: a bit mask of the shared keys that were written on another node and are yet to be read here. */
     final int[] unread;
 
+    /** Per node: when a write last succeeded, in nanoseconds. */
+    final long[] lastWriteTime;
+    /** Per node: when the latest write that has succeeded was sent, in nanoseconds. */
+    final long[] latestCompletedWrite;
+
     /** The start time of the last burst of extra transactions, in nanoseconds. */
     long burstStart;
     /** The highest known revision at that time. */
@@ -146,6 +151,8 @@ final class KnownState {
         ahead = new long[nodes];
         lastReadRevision = new long[nodes];
         unread = new int[nodes];
+        lastWriteTime = new long[nodes];
+        latestCompletedWrite = new long[nodes];
         clients = new ClientState[count];
         leasePools = new LeasePool[count];
         Arrays.fill(leasePools, LeasePool.NONE);
@@ -166,6 +173,8 @@ final class KnownState {
         ahead = other.ahead.clone();
         lastReadRevision = other.lastReadRevision.clone();
         unread = other.unread.clone();
+        lastWriteTime = other.lastWriteTime.clone();
+        latestCompletedWrite = other.latestCompletedWrite.clone();
         clients = other.clients.clone();
         leasePools = other.leasePools.clone();
     }
@@ -186,6 +195,12 @@ final class KnownState {
             }
         }
         return -1;
+    }
+
+    /** Records a successful write. {@code sent} is 0 if it is unknown. */
+    void wrote(int node, long sent, long time) {
+        lastWriteTime[node] = time;
+        latestCompletedWrite[node] = Math.max(latestCompletedWrite[node], sent);
     }
 
     /** Updates the state from a response. */

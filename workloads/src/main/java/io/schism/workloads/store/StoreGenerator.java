@@ -28,6 +28,7 @@ import io.schism.workloads.store.KnownState.ClientState;
 import io.schism.workloads.store.KnownState.LeasePool;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -40,7 +41,7 @@ import java.util.random.RandomGenerator;
  * supports filtered watches, two more clients watch a few keys. All other clients write, and read what was written on
  * another node. While the run lacks a coverage condition, some of them change their {@link Focus} to provoke it.
  *
- * <p>Many incorrect responses arrive late, after a fault is healed. A client that has waited for one second therefore
+ * <p>Many incorrect responses arrive late, after a fault is healed. A client that is blocked for one second therefore
  * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a
  * burst of transactions every few seconds.
  */
@@ -64,6 +65,9 @@ final class StoreGenerator implements Generator {
      * The minimum number of clients per node. Only threads beyond this number are kept as spares for blocked clients.
      */
     private static final int MIN_CLIENTS_PER_NODE = 8;
+
+    /** The requests that always need a quorum. */
+    private static final Set<String> WRITES = Set.of("put", "delete", "txn", "grant");
 
     private final WorkloadOptions options;
     private final int nodes;
@@ -208,7 +212,16 @@ final class StoreGenerator implements Generator {
         ClientState state = known.clients[client];
         return state.inFlight() != null
                 && !(state.inFlight() instanceof Changes)
-                && (role(client) == Role.READER ? due(client, time) : state.sent() + HANDOFF_NANOS <= time);
+                && (role(client) == Role.READER ? due(client, time) : blocked(state.sent(), client % nodes, time));
+    }
+
+    /**
+     * Returns whether a request is blocked or lost rather than slow: its node has stopped completing writes, or has
+     * completed much later requests. More requests would only make a slow machine slower.
+     */
+    private boolean blocked(long sent, int node, long time) {
+        return Math.max(sent, known.lastWriteTime[node]) + HANDOFF_NANOS <= time
+                || sent + HANDOFF_NANOS <= known.latestCompletedWrite[node];
     }
 
     /** Returns a free thread of the node that no client uses, or -1. */
@@ -368,10 +381,18 @@ final class StoreGenerator implements Generator {
         }
         int client = known.clientOn(context.threadOf(event.process()));
         StoreRequest request = client < 0 ? null : known.clients[client].inFlight();
-        if (request == null) {
+        boolean wrote = event.type() == Operation.Type.OK && WRITES.contains(event.f());
+        if (request == null && !wrote) {
             return this; // no client waits for this response; only the checker uses it
         }
         KnownState after = known.copy();
+        if (wrote) {
+            long sent = request == null ? 0 : known.clients[client].sent();
+            after.wrote(context.threadOf(event.process()) % nodes, sent, context.time());
+        }
+        if (request == null) {
+            return new StoreGenerator(options, sizes, after);
+        }
         if (event.type() == Operation.Type.OK) {
             onSuccess(after, client, request, StoreResponse.of(request, event.value()), context.time());
         } else {

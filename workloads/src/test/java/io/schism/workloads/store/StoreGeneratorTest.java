@@ -122,6 +122,19 @@ class StoreGeneratorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"500, false", "1100, true"})
+    void leavesSlowRequestOnlyIfMuchLaterWriteOvertakesIt(long laterMillis, boolean moves) {
+        Emit slow = (Emit) new StoreGenerator(options(9, true), ScaleParameters.of(1)).next(onlyFree(READER_WRITER, 9));
+        Emit later = (Emit) slow.rest().next(onlyFree(LOCKER, 9).at(laterMillis * 1_000_000));
+        Context spare = onlyFree(8, 9).at(2 * SECOND);
+
+        Generator afterGrant =
+                later.rest().update(spare, completion(later, Operation.Type.OK, new LeaseResponse(1, 7, 10, 0).json()));
+
+        assertThat(afterGrant.next(spare) instanceof Emit).isEqualTo(moves);
+    }
+
+    @ParameterizedTest
     @CsvSource({"contended-lock, grant", "successive-read, get", "range-during-write, get txn delete"})
     void sendsOnlyWhatProvokesALackingConditionInItsTurn(String condition, String functions) {
         Generator generator = new StoreGenerator(
