@@ -84,6 +84,11 @@ public final class Main implements Runnable, Subcommand.Root {
         }
     }
 
+    /** Returns the options that preceded the command, which a nested invocation needs too. */
+    public List<String> globalOptions() {
+        return globalOptions;
+    }
+
     public static void main(String[] arguments) {
         Thread.setDefaultUncaughtExceptionHandler(Main::unhandled);
         // Otherwise picocli loads converters that no option needs, and searches every jar for Groovy and Jansi.

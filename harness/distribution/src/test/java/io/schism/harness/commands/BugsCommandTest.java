@@ -6,8 +6,13 @@ import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.campaign.BugCatalog;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.plugin.Plugins;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BugsCommandTest {
     private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
@@ -31,6 +36,45 @@ class BugsCommandTest {
                             bug.measured().describe(),
                             bug.measured().bounds());
         }
+    }
+
+    @Test
+    void passesThePluginToTheRunsOfItsBugs(@TempDir Path directory) throws IOException {
+        Path source = Files.writeString(directory.resolve("Mine.java"), """
+                import io.schism.harness.bugs.*;
+                import io.schism.harness.custom.*;
+                import java.util.*;
+
+                public class Mine extends StateMachineCluster implements KnownBugs {
+                    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
+                        return List.of();
+                    }
+
+                    public Optional<String> unsupportedReason() {
+                        return Optional.of("the run has reached the plug-in");
+                    }
+
+                    public List<KnownBug> knownBugs() {
+                        return List.of(KnownBug.entry("my-bug", "mine 1.0", "none")
+                                .reproduction("--system mine")
+                                .control("--system mine --faults none")
+                                .reproduced(1, 1, 1));
+                    }
+                }
+                """);
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
+                .isZero();
+
+        CommandRun run = CommandRun.of(
+                "--plugin",
+                directory.toString(),
+                "bugs",
+                "my-bug",
+                "--runs",
+                directory.resolve("runs").toString());
+
+        assertThat(run.out()).contains("--plugin " + directory + " test --system mine");
+        assertThat(run.out() + run.err()).contains("the run has reached the plug-in");
     }
 
     @Test

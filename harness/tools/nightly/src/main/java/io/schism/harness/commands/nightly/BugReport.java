@@ -89,9 +89,10 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
      * @param firstViolationNanos the time of the first violation, in nanoseconds into the run; empty if there is none
      */
     record Trial(int exit, String reason, String directory, long seconds, OptionalLong firstViolationNanos) {
-        /** Runs {@code ./schism test}. */
-        static Trial of(List<String> arguments, int seed, Path runs) {
-            List<String> command = new ArrayList<>(List.of("test"));
+        /** Runs {@code ./schism test}, with the given options, such as {@code --plugin}, before the command. */
+        static Trial of(List<String> globalOptions, List<String> arguments, int seed, Path runs) {
+            List<String> command = new ArrayList<>(globalOptions);
+            command.add("test");
             command.addAll(arguments);
             command.addAll(List.of("--seed", Integer.toString(seed), "--runs", runs.toString(), "--json"));
             StringWriter out = new StringWriter();

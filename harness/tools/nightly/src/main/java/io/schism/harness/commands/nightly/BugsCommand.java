@@ -3,6 +3,7 @@ package io.schism.harness.commands.nightly;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.campaign.BugCatalog;
+import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.HelpPosition;
@@ -10,6 +11,8 @@ import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.plugin.Plugins;
+import io.schism.results.report.CommandLine;
 import io.schism.workloads.catalog.Workloads;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -19,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -79,7 +83,7 @@ public final class BugsCommand extends Subcommand {
             out.print(
                     names.isEmpty()
                             ? table(selectedBugs)
-                            : selectedBugs.stream().map(BugsCommand::details).collect(Collectors.joining("\n")));
+                            : selectedBugs.stream().map(this::details).collect(Collectors.joining("\n")));
             out.flush();
             return ExitCode.VALID.number();
         }
@@ -210,7 +214,7 @@ public final class BugsCommand extends Subcommand {
         if (interrupts.stopRequested()) {
             return Optional.empty();
         }
-        BugReport.Trial trial = BugReport.Trial.of(arguments, seed, runs);
+        BugReport.Trial trial = BugReport.Trial.of(globalOptions(), arguments, seed, runs);
         if (interrupts.stopRequested()) {
             return Optional.empty();
         }
@@ -220,7 +224,7 @@ public final class BugsCommand extends Subcommand {
         return Optional.of(trial);
     }
 
-    private static String details(KnownBug bug) {
+    private String details(KnownBug bug) {
         return String.join(
                 "\n",
                 bug.name() + ": " + bug.software(),
@@ -232,9 +236,24 @@ public final class BugsCommand extends Subcommand {
                 "  expected      " + (bug.expected() == Expected.SUSPECTED ? "valid or invalid" : "invalid")
                         + " within " + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
                 "  measured      " + bug.measured().describe() + "; " + probability(bug.measured()),
-                "  reproduce     " + bug.command(bug.reproduction()),
-                "  control run   " + bug.command(bug.control()),
+                "  reproduce     " + command(bug, bug.reproduction()),
+                "  control run   " + command(bug, bug.control()),
                 "");
+    }
+
+    /** Returns the command line of a run. It names the plug-in of this invocation if that provides the system. */
+    private String command(KnownBug bug, List<String> arguments) {
+        if (!plugins().systemNames().contains(bug.system())
+                || Plugins.installed().systemNames().contains(bug.system())) {
+            return bug.command(arguments);
+        }
+        return CommandLine.schism(Stream.of(globalOptions(), List.of("test"), arguments)
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    private List<String> globalOptions() {
+        return ((Main) spec.root().userObject()).globalOptions();
     }
 
     private static String probability(KnownBug.Measured measured) {
