@@ -1,0 +1,95 @@
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
+import io.schism.harness.bugs.Signature;
+import io.schism.harness.custom.ProcessNode;
+import io.schism.harness.custom.StateMachineCluster;
+import io.schism.harness.system.ElectionTimeout;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Tells Schism how to start a {@link JgroupsNode}. The base class supplies the client. */
+public class JgroupsStore extends StateMachineCluster implements ElectionTimeout, KnownBugs {
+    private static final String SHORT_RUN = "--system jgroups-store --workload store --concurrency 8n --rate 100"
+            + " --time-limit 12s --plan builtin:isolate-jgroups-leader";
+
+    @Override
+    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
+        if (!List.of("get", "logged").contains(setting("read"))) {
+            throw new IllegalArgumentException("read (" + setting("read") + ") must be get or logged");
+        }
+        List<String> command = new ArrayList<>(List.of(
+                "java",
+                "-Xmx192m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.net.preferIPv4Stack=true",
+                "-Djava.util.logging.SimpleFormatter.format=%1$tF %1$tT.%1$tL %4$s %5$s%6$s%n",
+                "-Did=" + node.name(),
+                "-Dhost=" + node.host(),
+                "-Dclient-port=" + node.clientPort(),
+                "-Dpeer-port=" + node.peerPorts().get(0),
+                "-Dadvertised-host=" + node.advertisedHost(),
+                "-Dadvertised-port=" + node.advertisedPorts().get(0),
+                "-Dmembers=" + all.stream().map(ProcessNode::name).collect(Collectors.joining(",")),
+                "-Dpeers=" + all.stream().map(JgroupsStore::peer).collect(Collectors.joining(",")),
+                "-Ddata=" + node.data()));
+        settings().keySet().stream().sorted().forEach(name -> command.add("-D" + name + "=" + setting(name)));
+        command.addAll(List.of("-cp", classPath(), "JgroupsNode"));
+        return command;
+    }
+
+    private static String peer(ProcessNode node) {
+        return node.advertisedHost() + "[" + node.advertisedPorts().get(0) + "]";
+    }
+
+    /** Returns the default settings. All but {@code suspect-ms} are those of jgroups-raft; see the README. */
+    @Override
+    protected Map<String, String> settings() {
+        return Map.of("read", "get", "fsync", "false", "snapshot-bytes", "1000000", "suspect-ms", "1500");
+    }
+
+    @Override
+    protected Map<String, String> roles() {
+        return Map.of("leader", "Leader in term (?<term>\\d+)", "follower", "Follower in term (?<term>\\d+)");
+    }
+
+    /** Returns the time until JGroups suspects a silent leader and has verified that. */
+    @Override
+    public Duration electionTimeout() {
+        return Duration.ofMillis(Long.parseLong(setting("suspect-ms")) + 500);
+    }
+
+    // Everything below is optional. It adds coverage, and lets Schism recognize and reproduce a known bug.
+
+    @Override
+    public Optional<String> snapshotInstalledMarker() {
+        return Optional.of("installed the leader's snapshot");
+    }
+
+    /** Returns the version of the jar that the nodes use. */
+    @Override
+    protected String version() {
+        Matcher jar = Pattern.compile("jgroups-raft-(\\d[\\w.]*)\\.jar").matcher(classPath());
+        return jar.find() ? jar.group(1) : "";
+    }
+
+    @Override
+    public List<KnownBug> knownBugs() {
+        return List.of(KnownBug.entry("jgroups-lost-writes", "jgroups-raft 1.1.4, get()", "partition of the leader")
+                .breaks("durability of acknowledged writes", """
+                        A read-only request makes the leader commit its next pending entry without a majority. An \
+                        isolated leader therefore acknowledges writes that the next leader does not have. The control \
+                        run sends reads through the log""")
+                .recognizedBy(Signature.of(new MinorityCommit(), Map.of("read", "get"))
+                        .seenIn("1.1.4"))
+                .reproduction(SHORT_RUN)
+                .control(SHORT_RUN + " --set read=logged")
+                .reproduced(3, 3, 45));
+    }
+}
