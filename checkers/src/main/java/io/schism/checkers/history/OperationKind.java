@@ -30,8 +30,18 @@ public enum OperationKind {
             Set.of("write", "put", "add", "append", "enqueue", "send", "broadcast", "transfer");
     private static final Set<String> OTHER_WRITES =
             Set.of("cas", "create", "update", "delete", "remove", "add-and-get");
-    private static final Set<String> BOOKKEEPING_NAMES =
-            Set.of("changes", "watch", "follow", "cached-list", "renew", "keep-alive", "compact", "assign");
+    private static final Set<String> BOOKKEEPING_NAMES = Set.of(
+            "changes",
+            "watch",
+            "follow",
+            "cached-list",
+            "renew",
+            "keep-alive",
+            "compact",
+            "assign",
+            "subscribe",
+            "listen",
+            "unsubscribe");
 
     /** Returns the stable id used in files: {@code read}, {@code write} or {@code bookkeeping}. */
     public String id() {

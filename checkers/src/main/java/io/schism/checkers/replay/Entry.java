@@ -99,7 +99,12 @@ public record Entry(
                 json + " is not an entry; expected a list such as [\"k\", 7, \"value\", 1, 7]");
     }
 
-    static List<Entry> listOf(@Nullable Object json) {
+    /**
+     * Parses a list of entries from a history.
+     *
+     * @throws IllegalArgumentException if the value is not a list of entries
+     */
+    public static List<Entry> listOf(@Nullable Object json) {
         if (!(json instanceof List<?> list)) {
             throw new IllegalArgumentException(json + " is not a list of entries");
         }
