@@ -69,6 +69,14 @@ public interface Workload {
     }
 
     /**
+     * Returns whether the workload tests a client library rather than the store. If so, {@code --faults targeted}
+     * chooses scenarios that break and stall the clients' connections.
+     */
+    default boolean testsClients() {
+        return false;
+    }
+
+    /**
      * Returns the run-wide parameters derived from the seed, as JSON values by name, for {@code run.json}. Empty by
      * default.
      */

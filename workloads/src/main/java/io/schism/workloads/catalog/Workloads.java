@@ -1,6 +1,7 @@
 package io.schism.workloads.catalog;
 
 import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.application.ApplicationWorkload;
 import io.schism.workloads.bank.BankWorkload;
 import io.schism.workloads.counter.CounterWorkload;
 import io.schism.workloads.discovery.DiscoveryWorkload;
@@ -49,7 +50,8 @@ public final class Workloads {
             new WatchWorkload(),
             new KubernetesWorkload(),
             new ElectionWorkload(),
-            new DiscoveryWorkload());
+            new DiscoveryWorkload(),
+            new ApplicationWorkload());
 
     private Workloads() {}
 
