@@ -15,6 +15,14 @@ public interface Fault {
     Impact impact();
 
     /**
+     * Returns whether the fault has no effect on targets that another fault has taken down, so that the nemesis must
+     * choose others. True by default.
+     */
+    default boolean maskable() {
+        return true;
+    }
+
+    /**
      * Captures the state that the fault is about to change, for the fault log. Has no side effects.
      *
      * @return JSON-compatible values by name

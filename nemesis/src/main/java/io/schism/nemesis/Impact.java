@@ -22,6 +22,11 @@ public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node
         dataAtRisk = Set.copyOf(dataAtRisk);
     }
 
+    /** Returns a copy without targets, which takes down and cuts the same. */
+    public Impact withoutTargets() {
+        return new Impact(List.of(), down, cut, dataAtRisk);
+    }
+
     /** Returns the impact of a fault that takes the nodes out of service. */
     public static Impact down(List<Node> nodes) {
         return new Impact(nodes, Set.copyOf(nodes), Set.of(), Set.of());

@@ -10,6 +10,7 @@ import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment.Reset;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -24,17 +25,17 @@ import java.util.Set;
  */
 record ResetConnections(List<Node> nodes, Set<Link> links, NetworkControl network) implements Fault {
     static FaultFamily family() {
+        List<FaultVariant> variants = new ArrayList<>(FaultVariant.of("Resets the connections of %s.")
+                .verifiedBy("the number of connections reset")
+                .instantaneous()
+                .minNodes(2)
+                .needs(Control.LINKS, links -> links.unsupportedReason(new Reset()))
+                .parameters(Scope.LINKS)
+                .forEachTarget((planned, nodes, controls, random) -> new ResetConnections(
+                        nodes, planned.get(Scope.LINKS).links(nodes, controls.nodes()), controls.network())));
+        variants.add(ResetClients.variant());
         return new FaultFamily(
-                "reset",
-                "Resets the target's connections, like a firewall that lost its connection table.",
-                FaultVariant.of("Resets the connections of %s.")
-                        .verifiedBy("the number of connections reset")
-                        .instantaneous()
-                        .minNodes(2)
-                        .needs(Control.LINKS, links -> links.unsupportedReason(new Reset()))
-                        .parameters(Scope.LINKS)
-                        .forEachTarget((planned, nodes, controls, random) -> new ResetConnections(
-                                nodes, planned.get(Scope.LINKS).links(nodes, controls.nodes()), controls.network())));
+                "reset", "Resets the target's connections, like a firewall that lost its connection table.", variants);
     }
 
     @Override

@@ -152,6 +152,18 @@ enum Shape {
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(0, 1), List.of(Node.CLIENTS));
         }
+    },
+    CLIENT_NODE_DROP_INBOUND("drops the traffic from the clients to one node", Intensity.HIGH, Order.RANDOM, 1) {
+        @Override
+        Cut cut(List<Node> nodes) {
+            return Cut.oneWay(List.of(Node.CLIENTS), nodes.subList(0, 1), nodes.subList(0, 1));
+        }
+    },
+    CLIENT_NODE_DROP_OUTBOUND("drops the traffic from one node to the clients", Intensity.HIGH, Order.RANDOM, 1) {
+        @Override
+        Cut cut(List<Node> nodes) {
+            return Cut.oneWay(nodes.subList(0, 1), List.of(Node.CLIENTS), nodes.subList(0, 1));
+        }
     };
 
     /** The node order that a shape requires. */

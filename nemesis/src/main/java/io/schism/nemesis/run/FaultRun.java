@@ -121,7 +121,7 @@ final class FaultRun implements Runnable {
                     tooLate -> {});
             admission = activeFaults.tryAdd(
                     planned.id(),
-                    fault.impact(),
+                    fault.maskable() ? fault.impact() : fault.impact().withoutTargets(),
                     controls.nodes(),
                     planned.get(PlannedFault.KEEP_QUORUM),
                     planned.end(),

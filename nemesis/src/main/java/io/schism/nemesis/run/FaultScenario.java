@@ -4,10 +4,12 @@ import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.target.Control;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -111,7 +113,48 @@ public enum FaultScenario {
      * Kills all nodes, losing all in-memory state. {@link #POWER_FAILURE} also kills all nodes, so this scenario is
      * used only where power failures are unsupported.
      */
-    ALL_KILLED(Coverage.FULL_CLUSTER_STOP, new Step(0, 300, "kill", "all", Map.of()));
+    ALL_KILLED(Coverage.FULL_CLUSTER_STOP, new Step(0, 300, "kill", "all", Map.of())),
+
+    /**
+     * Resets all client connections at irregular intervals, so that some resets hit streams that clients have just
+     * established or resumed.
+     */
+    RECONNECTING_CLIENTS(
+            Coverage.NEW_STREAM_BROKEN,
+            Step.resetClients(0, "all"),
+            Step.resetClients(560, "all"),
+            Step.resetClients(1700, "all"),
+            Step.resetClients(2300, "all"),
+            Step.resetClients(3600, "all")),
+
+    /**
+     * Pauses a follower briefly and resets its clients, several times. The clients retry elsewhere, and the follower then
+     * resumes with requests that its clients have given up on.
+     */
+    STALLED_SERVER(Coverage.RESET_AT_PAUSED_NODE, Step.stalls(6, 2100)),
+
+    /**
+     * Drops one node's responses to the clients, and then their requests. Each cut ends with a reset, so that what it
+     * held back is lost.
+     */
+    ONE_WAY_CLIENT_LINK(
+            Coverage.ONE_WAY_CLIENT_CUT,
+            new Step(0, 900, "partition", "client-node-drop-outbound", Map.of()),
+            Step.resetClients(600, "one").optional(),
+            new Step(1900, 900, "partition", "client-node-drop-inbound", Map.of()),
+            Step.resetClients(2500, "one").optional()),
+
+    /** Pauses a follower for longer than a short lease lasts. Its clients get neither a response nor an error. */
+    SILENT_SERVER(Coverage.RESPONSE_AFTER_PAUSE, new Step(0, 4500, "pause", "follower", Map.of())),
+
+    /** Isolates one node until it cancels the requests and streams that require a leader. */
+    LEADERLESS_SERVER(Coverage.ISOLATED_NODE_READ, new Step(0, 4500, "partition", "one", Map.of())),
+
+    /** Kills the leader, so that its clients retry at nodes that still forward their requests to it. */
+    CRASHED_SERVER(Coverage.WRITE_IN_FLIGHT, new Step(0, 1500, "kill", "leader", Map.of())),
+
+    /** Shuts one node down gracefully, which ends its streams in another way than a crash does. */
+    DRAINED_SERVER(Coverage.RESPONSE_AFTER_RESTART, new Step(0, 300, "terminate", "one", Map.of()));
 
     private final Coverage coverage;
 
@@ -139,7 +182,23 @@ public enum FaultScenario {
 
     /** Returns whether the scenario restarts at least one node. */
     boolean kills() {
-        return stopsAll() || this == KILLED_LEADER;
+        return stopsAll() || this == KILLED_LEADER || this == CRASHED_SERVER || this == DRAINED_SERVER;
+    }
+
+    /** What a set of scenarios is meant to test. */
+    public enum Subject {
+        /** The replication protocol and the storage of the nodes. */
+        CLUSTER,
+        /** The retries, streams and timers of a client library. */
+        CLIENTS;
+
+        /** Returns the scenarios for this subject. */
+        public List<FaultScenario> scenarios() {
+            Set<FaultScenario> forClients = EnumSet.range(RECONNECTING_CLIENTS, DRAINED_SERVER);
+            return Stream.of(FaultScenario.values())
+                    .filter(scenario -> forClients.contains(scenario) == (this == CLIENTS))
+                    .toList();
+        }
     }
 
     /**
@@ -150,24 +209,24 @@ public enum FaultScenario {
         return this == STALE_LEADER || this == SLOW_FOLLOWER || this == CLOSE_ELECTIONS;
     }
 
-    /** Returns the labels of the faults that any scenario uses. */
+    /** Returns the labels of the faults that any scenario for the cluster uses. */
     public static Set<String> faults() {
-        return Stream.of(values())
+        return Subject.CLUSTER.scenarios().stream()
                 .flatMap(scenario -> scenario.steps.stream())
                 .map(step -> FaultLabel.of(step.fault, step.variant))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns whether these fault labels include the required steps of at least one scenario. */
+    /** Returns whether these fault labels include the required steps of at least one scenario for the cluster. */
     public static boolean anyPossibleWith(List<String> labels) {
-        return Stream.of(values())
+        return Subject.CLUSTER.scenarios().stream()
                 .anyMatch(scenario -> scenario.steps.stream()
                         .allMatch(step -> !step.required || labels.contains(FaultLabel.of(step.fault, step.variant))));
     }
 
-    /** Returns the controls that any scenario needs. */
-    public static Set<Control<?>> needs(FaultCatalog catalog) {
-        return Stream.of(values())
+    /** Returns the controls that any scenario for the subject needs. */
+    public static Set<Control<?>> needs(FaultCatalog catalog, Subject subject) {
+        return subject.scenarios().stream()
                 .flatMap(scenario -> scenario.steps.stream())
                 .flatMap(step -> catalog.variant(step.fault, step.variant).needs().stream())
                 .collect(Collectors.toUnmodifiableSet());
@@ -203,6 +262,21 @@ public enum FaultScenario {
         /** Returns a step that delays the traffic between all nodes. */
         static Step slowLinks(int afterMillis, int holdMillis) {
             return new Step(afterMillis, holdMillis, "packet", "delay", Map.of("target", "all", "delay", "50ms"));
+        }
+
+        /** Returns a step that resets the client connections of the target. */
+        static Step resetClients(int afterMillis, String target) {
+            return new Step(afterMillis, 0, "reset", "clients", Map.of("target", target));
+        }
+
+        /** Returns steps that repeatedly pause a follower and reset its clients just afterwards. */
+        static Step[] stalls(int times, int periodMillis) {
+            return IntStream.range(0, times)
+                    .map(stall -> stall * periodMillis)
+                    .boxed()
+                    .flatMap(at -> Stream.of(
+                            new Step(at, 1400, "pause", "follower", Map.of()), resetClients(at + 50, "follower")))
+                    .toArray(Step[]::new);
         }
 
         Step optional() {

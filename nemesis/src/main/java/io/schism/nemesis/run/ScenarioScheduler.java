@@ -105,6 +105,17 @@ public final class ScenarioScheduler {
 
     /** Creates a scheduler whose scenarios are stretched, including the delays that they inject. */
     public ScenarioScheduler(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed, TimeScale scale) {
+        this(catalog, controls, timeLimit, seed, scale, FaultScenario.Subject.CLUSTER);
+    }
+
+    /** Creates a scheduler of the stretched scenarios for the given subject. */
+    public ScenarioScheduler(
+            FaultCatalog catalog,
+            Controls controls,
+            Duration timeLimit,
+            long seed,
+            TimeScale scale,
+            FaultScenario.Subject subject) {
         this.scale = scale;
         // The first values of Random barely differ for adjacent seeds, so scramble the seed.
         random = new Random(new SplittableRandom(seed).nextLong());
@@ -113,7 +124,7 @@ public final class ScenarioScheduler {
         cutsLinks = catalog.variant("partition", "one-link")
                 .unsupportedReason(controls)
                 .isEmpty();
-        for (FaultScenario scenario : FaultScenario.values()) {
+        for (FaultScenario scenario : subject.scenarios()) {
             List<FaultScenario.Step> steps = new ArrayList<>();
             for (FaultScenario.Step step : scenario.steps()) {
                 Optional<String> unsupportedReason =

@@ -13,6 +13,7 @@ import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -225,6 +226,51 @@ class ScenarioSchedulerTest {
                 .startsWith(
                         "planned 1", "begun 1", "planned 2", "begun 2", "planned 3", "begun 3", "planned 4", "begun 4");
         assertThat(cluster.healthy()).isTrue();
+    }
+
+    @Test
+    void runsEveryClientScenarioInTheFirstRoundForAClientLibrary() {
+        List<PlannedFault> round =
+                round(forClients(), FaultScenario.Subject.CLIENTS.scenarios().size());
+
+        catalog.check(new Plan(round), cluster.allControls());
+        assertThat(round)
+                .extracting(fault -> fault.fault() + ":" + fault.variant())
+                .contains(
+                        "reset:clients",
+                        "pause:follower",
+                        "partition:client-node-drop-inbound",
+                        "partition:client-node-drop-outbound",
+                        "kill:leader",
+                        "terminate:one")
+                .doesNotContain("power:all", "kill:all");
+    }
+
+    @Test
+    void resetsTheClientsOfThePausedNode() {
+        List<FaultEvent> events = new CopyOnWriteArrayList<>();
+        long start = System.nanoTime();
+        try (Nemesis nemesis = new Nemesis(
+                catalog,
+                cluster.allControls(),
+                NemesisOptions.ofDefaults(),
+                () -> System.nanoTime() - start,
+                events::add)) {
+            Map<String, String> n2 = Map.of("nodes", "n2");
+            nemesis.inject("pause", "one", n2);
+            Polling.until(count -> count == 1, () -> nemesis.summary().injected(), Duration.ofMillis(10), RUN);
+            nemesis.inject("reset", "clients", n2);
+
+            assertThat(Polling.until(
+                            count -> count == 2, () -> nemesis.summary().injected(), Duration.ofMillis(10), RUN))
+                    .as("%s", events)
+                    .isEqualTo(2);
+        }
+    }
+
+    private ScenarioScheduler forClients() {
+        return new ScenarioScheduler(
+                catalog, cluster.allControls(), RUN, 1, TimeScale.NONE, FaultScenario.Subject.CLIENTS);
     }
 
     private static List<PlannedFault> round(ScenarioScheduler scheduler, int scenarios) {

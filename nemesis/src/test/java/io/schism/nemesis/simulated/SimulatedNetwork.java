@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Simulates links. On each read of a traffic counter, every running node and the clients send a heartbeat to every
- * node.
+ * node, and every running node responds to the clients.
  */
 public final class SimulatedNetwork implements NetworkControl {
     private static final int HEARTBEAT_BYTES = 100;
@@ -66,6 +66,7 @@ public final class SimulatedNetwork implements NetworkControl {
         List<Link> usedLinks = new ArrayList<>();
         for (Node from : nodes) {
             if (processes.state(from) == State.RUNNING) {
+                usedLinks.add(new Link(from, Node.CLIENTS));
                 nodes.stream().filter(to -> !to.equals(from)).forEach(to -> usedLinks.add(new Link(from, to)));
             }
             usedLinks.add(new Link(Node.CLIENTS, from));

@@ -142,6 +142,11 @@ final class CoverageCounter {
         if (calls.stream().anyMatch(CoveredCall::isWatch)) {
             tally.add(Coverage.WATCH_RESUMED, watchesResumed(calls, tally));
         }
+        if (calls.stream().anyMatch(call -> call.f().equals("listen"))) {
+            tally.add(
+                    Coverage.NEW_STREAM_BROKEN,
+                    calls.stream().mapToLong(CoveredCall::brokenNewStreams).sum());
+        }
         tally.add(Coverage.RESPONSE_AFTER_RESTART, responsesAfter(calls, CoverageCounter::kills));
         tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, Roles::pauses));
         tally.add(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority(writes));
@@ -160,7 +165,7 @@ final class CoverageCounter {
 
     /**
      * Returns how often each condition occurred, given the tally of all calls. The count is null if this run lacks the
-     * data to detect the condition. Conditions that need leases or watches are omitted if the workload used none.
+     * data to detect the condition. Conditions that need leases, watches or listeners are omitted if the workload used none.
      */
     Map<Coverage, @Nullable Long> counts(Tally tally) {
         boolean leaders = !events.roles().isEmpty();
@@ -177,6 +182,11 @@ final class CoverageCounter {
         }
         if (tally.counts.containsKey(Coverage.WATCH_RESUMED)) {
             fromTally.accept(Coverage.WATCH_RESUMED, nodes);
+        }
+        if (tally.counts.containsKey(Coverage.NEW_STREAM_BROKEN)) {
+            fromTally.accept(Coverage.NEW_STREAM_BROKEN, true);
+            counts.put(Coverage.RESET_AT_PAUSED_NODE, countFaults(this::resetsClientsOfPausedNode));
+            counts.put(Coverage.ONE_WAY_CLIENT_CUT, countFaults(CoverageCounter::cutsClientsOneWay));
         }
         fromTally.accept(Coverage.RESPONSE_AFTER_RESTART, nodes);
         fromTally.accept(Coverage.RESPONSE_AFTER_PAUSE, nodes);
@@ -213,6 +223,21 @@ final class CoverageCounter {
 
     private long countFaults(Predicate<FaultWindow> kind) {
         return faults.stream().filter(kind).count();
+    }
+
+    private boolean resetsClientsOfPausedNode(FaultWindow reset) {
+        return reset.fault().equals("reset")
+                && reset.variant().equals("clients")
+                && faults.stream()
+                        .anyMatch(pause -> Roles.pauses(pause)
+                                && isActive(pause, CauseContext.begun(reset))
+                                && !Collections.disjoint(pause.down(), reset.targets()));
+    }
+
+    private static boolean cutsClientsOneWay(FaultWindow fault) {
+        return fault.cut().stream()
+                .anyMatch(link -> (link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS))
+                        && !fault.cut().contains(link.reversed()));
     }
 
     private String nodeOf(CoveredCall call) {

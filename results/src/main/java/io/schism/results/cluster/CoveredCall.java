@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param local whether the request is a serializable read, which is allowed to be stale
  * @param historical whether the request names a revision
  * @param deliveredEvents whether the response carries watch events
+ * @param brokenNewStreams how many watches the response reports as broken within 100 ms of their confirmation
  * @param lease the lease that a successful grant or renewal concerns, or null
  */
 record CoveredCall(
@@ -33,6 +34,7 @@ record CoveredCall(
         boolean local,
         boolean historical,
         boolean deliveredEvents,
+        long brokenNewStreams,
         @Nullable Object lease) {
     static CoveredCall of(RecordedCall call) {
         Operation invocation = call.invocation();
@@ -57,7 +59,18 @@ record CoveredCall(
                 isWatch(f)
                         && Stream.of(response.get("changes"), response.get("responses"))
                                 .anyMatch(events -> events instanceof List<?> list && !list.isEmpty()),
+                brokenNewStreams(response),
                 lease);
+    }
+
+    private static long brokenNewStreams(Map<?, ?> response) {
+        return response.get("heard") instanceof List<?> heard
+                ? heard.stream()
+                        .filter(each -> each instanceof Map<?, ?> error
+                                && error.get("streamMillis") instanceof Long age
+                                && age < 100)
+                        .count()
+                : 0;
     }
 
     private static boolean isWatch(String f) {

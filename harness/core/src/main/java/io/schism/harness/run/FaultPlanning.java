@@ -105,9 +105,15 @@ final class FaultPlanning {
      */
     Set<Control<?>> needs() {
         if (configuration.targeted()) {
-            return FaultScenario.needs(catalog);
+            return FaultScenario.needs(catalog, subject());
         }
         return explicitPlan.map(catalog::needs).orElseGet(() -> catalog.needs(selection));
+    }
+
+    private FaultScenario.Subject subject() {
+        return configuration.selectedWorkload().testsClients()
+                ? FaultScenario.Subject.CLIENTS
+                : FaultScenario.Subject.CLUSTER;
     }
 
     /** Returns the controls that the environment and the system offer to faults. */
@@ -170,8 +176,8 @@ final class FaultPlanning {
 
     private Faults faults(Controls controls, TimeScale scale, Consumer<String> progress) {
         if (configuration.targeted()) {
-            ScenarioScheduler scheduler =
-                    new ScenarioScheduler(catalog, controls, configuration.timeLimit(), configuration.seed(), scale);
+            ScenarioScheduler scheduler = new ScenarioScheduler(
+                    catalog, controls, configuration.timeLimit(), configuration.seed(), scale, subject());
             scheduler.describeSkipped().forEach(skipped -> progress.accept("skipping " + skipped));
             return new Faults(needs(), "with targeted faults", (nemesis, log) -> nemesis.start(scheduler, log));
         }

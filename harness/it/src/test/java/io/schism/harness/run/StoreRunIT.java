@@ -11,7 +11,6 @@ import io.schism.results.cluster.CoverageChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +72,7 @@ class StoreRunIT {
                 .isNotEmpty()
                 .hasSameSizeAs(outcome.record().faults());
         assertThat(CoverageChecker.counts(outcome.result()).keySet())
-                .containsAll(Stream.of(FaultScenario.values())
+                .containsAll(FaultScenario.Subject.CLUSTER.scenarios().stream()
                         .map(FaultScenario::coverage)
                         .toList());
     }
