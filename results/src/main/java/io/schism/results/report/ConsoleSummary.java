@@ -5,6 +5,7 @@ import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.nemesis.Coverage;
+import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.CoverageChecker;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +118,22 @@ public final class ConsoleSummary {
         }
     }
 
+    /** Lists the anomalies if a checker found several kinds, because its reason describes only one. */
+    private void anomalies(List<Failure> failures) {
+        if (failures.stream().map(Failure::checker).distinct().count() < failures.size()) {
+            paragraph(
+                    "found",
+                    failures.stream()
+                            .map(failure -> failure.anomaly() + " × " + Formats.count(failure.count()))
+                            .collect(Collectors.joining(", ")),
+                    "");
+        }
+    }
+
     private void events(RunRecord run) {
+        if (run.result() != null) {
+            anomalies(Failure.in(run.result()));
+        }
         load(run);
         errors(run.activity().unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
         for (CheckResult checker : Headline.checkers(run.result())) {

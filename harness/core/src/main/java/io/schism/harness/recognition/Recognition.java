@@ -146,7 +146,11 @@ public final class Recognition {
             return resembled(bugs, result);
         }
         Recognizable first = found.get(0);
-        String others = found.stream().skip(1).map(Recognizable::id).collect(Collectors.joining(" and "));
+        String others = found.stream()
+                .skip(1)
+                .map(Recognizable::id)
+                .collect(Collectors.joining(", "))
+                .replaceFirst(", ([^,]*)$", " and $1");
         String together = others.isEmpty() ? "" : " together with " + others;
         Failure principal = Failure.principal(violations);
         if (!principal.bug().isEmpty()) {

@@ -5,7 +5,9 @@ import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.bugs.KnownBug.Measured;
 import io.schism.harness.commands.Main;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.results.Failure;
 import io.schism.results.store.Json;
+import io.schism.results.store.RunStore;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -44,7 +46,7 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
     boolean unexpected() {
         boolean missed = bug.expected() != Expected.SUSPECTED
                 && reproductions() == 0
-                && attempts.stream().anyMatch(Trial::isValid);
+                && attempts.stream().anyMatch(trial -> trial.isValid() || trial.isInvalid());
         return !hasError() && (missed || control.isInvalid());
     }
 
@@ -54,13 +56,13 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
     }
 
     private long reproductions() {
-        return attempts.stream().filter(Trial::isInvalid).count();
+        return attempts.stream().filter(trial -> trial.shows(bug)).count();
     }
 
     /** Returns the number of invalid attempts and their (lower) median duration. */
     Measured measured() {
         List<Long> seconds = attempts.stream()
-                .filter(Trial::isInvalid)
+                .filter(trial -> trial.shows(bug))
                 .map(Trial::seconds)
                 .sorted()
                 .toList();
@@ -122,6 +124,18 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
 
         boolean isInvalid() {
             return exit == ExitCode.INVALID.number();
+        }
+
+        /** Returns whether the run is invalid, unless the violations that it explains all belong to other known bugs. */
+        boolean shows(KnownBug bug) {
+            if (!isInvalid() || directory.isEmpty() || bug.signature() == null) {
+                return isInvalid();
+            }
+            List<String> named = RunStore.open(Path.of(directory)).readFailures().stream()
+                    .map(Failure::bug)
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+            return named.isEmpty() || named.contains(bug.name());
         }
 
         boolean isValid() {

@@ -177,14 +177,14 @@ public final class BugsCommand extends Subcommand {
             Optional<BugReport.Trial> runTrial = runTrial("reproduction", bug.reproduction(), seed, out, interrupts);
             if (runTrial.isEmpty()) {
                 long reproductions =
-                        trials.stream().filter(BugReport.Trial::isInvalid).count();
+                        trials.stream().filter(trial -> trial.shows(bug)).count();
                 out.println("  stopped; reproduced in " + reproductions + " of " + trials.size() + " completed runs");
                 out.flush();
                 return Optional.empty();
             }
             BugReport.Trial trial = runTrial.get();
             trials.add(trial);
-            if (trial.hasError() || (repeat == null && trial.isInvalid())) {
+            if (trial.hasError() || (repeat == null && trial.shows(bug))) {
                 break;
             }
         }
