@@ -23,6 +23,7 @@
     <module>systems/grpc</module>
     <module>systems/ratis</module>
     <module>systems/jetcd</module>
+    <module>systems/jetcd-latest</module>
     <module>systems/kubernetes</module>
     <module>systems/etcd</module>
     <module>systems/maelstrom</module>

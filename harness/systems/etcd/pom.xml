@@ -59,6 +59,20 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- Likewise. -->
+      <groupId>io.schism</groupId>
+      <artifactId>schism-jetcd-latest</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
     </dependency>

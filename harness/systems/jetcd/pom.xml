@@ -9,7 +9,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>schism-jetcd</artifactId>
-  <description>A jetcd release with a known bug, which the harness loads in an isolated class loader.</description>
+  <description>The adapter for jetcd, and a release with a known bug. The harness loads them in an isolated class loader.</description>
 
   <properties>
     <!-- Do not upgrade: this release retries writes automatically, which is the bug under test. -->

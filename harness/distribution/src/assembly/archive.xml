@@ -59,7 +59,7 @@
       <fileMode>0644</fileMode>
     </fileSet>
 
-    <!-- The old jetcd client has its own class loader, so it stays off the class path. -->
+    <!-- Each jetcd release has its own class loader, so it stays off the class path. -->
     <fileSet>
       <directory>../systems/jetcd/target</directory>
       <outputDirectory>lib/jetcd</outputDirectory>
@@ -76,6 +76,21 @@
     <fileSet>
       <directory>../systems/jetcd/target/licenses</directory>
       <outputDirectory>licenses/jetcd</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/*NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../systems/jetcd-latest/target/lib</directory>
+      <outputDirectory>lib/jetcd-latest</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../systems/jetcd-latest/target/licenses</directory>
+      <outputDirectory>licenses/jetcd-latest</outputDirectory>
       <includes>
         <include>**/*LICENSE*</include>
         <include>**/*NOTICE*</include>

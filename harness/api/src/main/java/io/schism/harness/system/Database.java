@@ -5,6 +5,7 @@ import io.schism.workloads.client.Session;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -83,6 +84,14 @@ public interface Database extends Launcher {
      * any node starts.
      */
     Set<Class<?>> capabilities();
+
+    /**
+     * Returns the option that reduces the {@link #capabilities}, such as {@code --set client=old}, so that the error
+     * for an unsupported workload can name it. Empty by default.
+     */
+    default Optional<String> capabilitiesLimitedBy() {
+        return Optional.empty();
+    }
 
     /** Returns the name used in messages and image names. By default, the class {@code MyStore} is {@code my-store}. */
     default String name() {

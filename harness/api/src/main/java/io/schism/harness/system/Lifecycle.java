@@ -27,6 +27,12 @@ public interface Lifecycle {
     }
 
     /**
+     * Prepares the clients, for example by loading a library's classes, so that the first calls of the workload do not
+     * time out. Called once, when the cluster is ready and before the workload starts. Must not change any data.
+     */
+    default void warmUp(Environment environment) {}
+
+    /**
      * Lets the system align its own timestamps with the history. Called once, when the cluster is ready.
      *
      * @param nanos the current time of the history, in nanoseconds

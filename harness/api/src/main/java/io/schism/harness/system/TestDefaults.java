@@ -18,6 +18,11 @@ public interface TestDefaults {
         return 5;
     }
 
+    /** Returns the default of {@code --nodes} for a workload; {@link #defaultNodeCount()} by default. */
+    default int defaultNodeCount(Workload workload) {
+        return defaultNodeCount();
+    }
+
     /** Returns the number in the first local node's name. By default, nodes are {@code n1}, {@code n2}, and so on. */
     default int firstNodeNumber() {
         return 1;

@@ -88,7 +88,11 @@ final class RunFacts {
                 .collect(Collectors.joining(" and "));
         if (!missingCapabilities.isEmpty()) {
             throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
-                    + ", which " + system.name() + " does not support; choose another --system or --workload");
+                    + ", which "
+                    + system.capabilitiesLimitedBy()
+                            .map(option -> option + " does not support; change that option or choose another")
+                            .orElse(system.name() + " does not support; choose another --system or")
+                    + " --workload");
         }
     }
 

@@ -243,8 +243,10 @@ public final class RunOptions {
         TestDefaults defaults = TestDefaults.of(type);
         boolean external = !endpoints.isEmpty();
         List<String> members = external ? endpoints : hosts;
-        int count = nodes != null ? nodes : members.isEmpty() ? defaults.defaultNodeCount() : members.size();
         SessionWorkload selectedWorkload = selectedWorkload(type);
+        int count = nodes != null
+                ? nodes
+                : members.isEmpty() ? defaults.defaultNodeCount(selectedWorkload) : members.size();
         boolean targeted = !external && targeted(defaults.defaultsToTargetedFaults(selectedWorkload));
         String defaultFaults = external ? ExternalCluster.FAULTS : defaults.defaultFaults();
         double defaultRate = external ? ExternalCluster.RATE : selectedWorkload.defaultRate();

@@ -282,6 +282,7 @@ public final class TestRun {
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
         progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
+        Lifecycle.of(system).warmUp(environment);
         long bytes = configuration.soak().preload();
         if (bytes > 0) {
             progress.enter(Phase.PRELOADING);

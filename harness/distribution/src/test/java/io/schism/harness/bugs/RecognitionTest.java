@@ -417,7 +417,7 @@ class RecognitionTest {
 
         assertThat(BUGS.recognizable()).isNotEmpty().allSatisfy(bug -> {
             assertThat(page).contains("## " + bug.id());
-            assertThat(bug.workaround()).matches("(run with|leave out) --.+|read .+");
+            assertThat(bug.workaround()).matches("(run with|leave out) --.+|(read|build|revoke|close|give) .+");
             assertThat(BUGS.requireKnown(bug.id())).isEqualTo(bug.id());
         });
     }

@@ -37,7 +37,11 @@ class CheckSourceAgreementIT {
     Path directory;
 
     static String[] workloads() {
-        return Workloads.all().stream().map(Workload::name).toArray(String[]::new);
+        // The simulated store has no client library.
+        return Workloads.all().stream()
+                .filter(workload -> !workload.testsClients())
+                .map(Workload::name)
+                .toArray(String[]::new);
     }
 
     @ParameterizedTest

@@ -11,9 +11,9 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Opens sessions on jetcd 0.8.2 clients with default options. Each client balances round-robin across all members. It
+ * Opens sessions on jetcd clients with default options. Each client balances round-robin across all members. It
  * retries a call that failed with {@code UNAVAILABLE} up to twice (after 500 ms, then 1 s), even though the first
- * attempt may have been applied. Loaded by reflection. Thread-safe.
+ * attempt may have been applied; 0.8.7 no longer does that for writes to keys. Loaded by reflection. Thread-safe.
  */
 public final class JetcdStores implements SessionFactory {
     /**
@@ -29,6 +29,7 @@ public final class JetcdStores implements SessionFactory {
     private final List<String> endpoints;
     private final Duration timeout;
     private final boolean retries;
+    private final List<SharedClient> shared;
 
     /**
      * Creates a session factory for a cluster.
@@ -41,6 +42,8 @@ public final class JetcdStores implements SessionFactory {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = Objects.requireNonNull(timeout, "timeout");
         this.retries = retries;
+        this.shared =
+                endpoints.stream().map(each -> new SharedClient(this::client)).toList();
     }
 
     @Override
@@ -48,13 +51,17 @@ public final class JetcdStores implements SessionFactory {
         return endpoints.size();
     }
 
-    /** Opens a new client for each session. Ignores {@code node}, because every client connects to all members. */
+    /** Opens a session. Every client connects to all members, so {@code node} only selects the shared client. */
     @Override
     public Session open(int node) {
+        return new JetcdSession(client(), shared.get(Math.floorMod(node, shared.size())), timeout);
+    }
+
+    private Client client() {
         ClientBuilder builder = Client.builder().endpoints(endpoints.toArray(new String[0]));
         if (!retries) {
             builder.retryMaxAttempts(0);
         }
-        return new JetcdSession(builder.build(), timeout);
+        return builder.build();
     }
 }

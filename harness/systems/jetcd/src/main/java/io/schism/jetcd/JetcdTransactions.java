@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,9 +44,6 @@ import java.util.concurrent.TimeoutException;
  * if the last attempt was rejected, an earlier one may have been applied.
  */
 final class JetcdTransactions implements Transactions {
-    private static final PutOption WITH_PREV_KV =
-            PutOption.builder().withPrevKV().build();
-
     private final KV client;
     private final Duration timeout;
 
@@ -61,7 +59,10 @@ final class JetcdTransactions implements Transactions {
 
     @Override
     public TxnResult run(Txn transaction) {
-        TxnResponse response = commit(transaction);
+        return result(transaction, await(commit(client, transaction)));
+    }
+
+    static TxnResult result(Txn transaction, TxnResponse response) {
         long revision = response.getHeader().getRevision();
         Iterator<GetResponse> gets = response.getGetResponses().iterator();
         Iterator<PutResponse> puts = response.getPutResponses().iterator();
@@ -69,14 +70,7 @@ final class JetcdTransactions implements Transactions {
         List<StoreResponse> responses = new ArrayList<>();
         for (StoreRequest step : response.isSucceeded() ? transaction.then() : transaction.otherwise()) {
             if (step instanceof Get) {
-                GetResponse getResponse = gets.next();
-                responses.add(new GetResult(
-                        revision,
-                        getResponse.getCount(),
-                        getResponse.isMore(),
-                        getResponse.getKvs().stream()
-                                .map(JetcdTransactions::entry)
-                                .toList()));
+                responses.add(result(gets.next(), revision));
             } else if (step instanceof Put) {
                 PutResponse putResponse = puts.next();
                 responses.add(new PutResult(revision, putResponse.hasPrevKv() ? entry(putResponse.getPrevKv()) : null));
@@ -87,16 +81,27 @@ final class JetcdTransactions implements Transactions {
         return new TxnResult(revision, response.isSucceeded(), responses);
     }
 
-    private TxnResponse commit(Txn transaction) {
+    static GetResult result(GetResponse response, long revision) {
+        return new GetResult(
+                revision,
+                response.getCount(),
+                response.isMore(),
+                response.getKvs().stream().map(JetcdTransactions::entry).toList());
+    }
+
+    static CompletableFuture<TxnResponse> commit(KV client, Txn transaction) {
+        return client.txn()
+                .If(transaction.comparisons().stream()
+                        .map(JetcdTransactions::comparison)
+                        .toArray(Cmp[]::new))
+                .Then(operations(transaction.then()))
+                .Else(operations(transaction.otherwise()))
+                .commit();
+    }
+
+    private TxnResponse await(CompletableFuture<TxnResponse> call) {
         try {
-            return client.txn()
-                    .If(transaction.comparisons().stream()
-                            .map(JetcdTransactions::comparison)
-                            .toArray(Cmp[]::new))
-                    .Then(operations(transaction.then()))
-                    .Else(operations(transaction.otherwise()))
-                    .commit()
-                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return call.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new StoreException(Kind.TIMEOUT, "no response within " + timeout.toMillis() + " ms", e);
         } catch (InterruptedException e) {
@@ -114,17 +119,36 @@ final class JetcdTransactions implements Transactions {
     }
 
     private static Op operation(StoreRequest step) {
-        if (step instanceof Get get && get.equals(new Get(get.keys().first()))) {
-            return Op.get(bytes(get.keys().first()), GetOption.DEFAULT);
+        if (step instanceof Get get) {
+            return Op.get(bytes(get.keys().first()), options(get));
         }
-        if (step instanceof Put put && put.lease() == 0) {
-            return Op.put(bytes(put.key()), bytes(put.value()), put.previous() ? WITH_PREV_KV : PutOption.DEFAULT);
+        if (step instanceof Put put) {
+            return Op.put(bytes(put.key()), bytes(put.value()), options(put));
         }
         if (step instanceof Delete delete
                 && delete.equals(new Delete(delete.keys().first()))) {
             return Op.delete(bytes(delete.keys().first()), DeleteOption.DEFAULT);
         }
-        throw new StoreException(Kind.INVALID_REQUEST, step + " is not supported by this client", null);
+        throw unsupported(step);
+    }
+
+    static GetOption options(Get get) {
+        if (!get.equals(new Get(get.keys()))) {
+            throw unsupported(get);
+        }
+        String end = get.keys().end();
+        return end == null
+                ? GetOption.DEFAULT
+                : GetOption.builder().withRange(bytes(end)).build();
+    }
+
+    static PutOption options(Put put) {
+        PutOption.Builder options = PutOption.builder().withLeaseId(put.lease());
+        return (put.previous() ? options.withPrevKV() : options).build();
+    }
+
+    static StoreException unsupported(StoreRequest request) {
+        return new StoreException(Kind.INVALID_REQUEST, request + " is not supported by this client", null);
     }
 
     private static Cmp comparison(Comparison comparison) {
@@ -147,7 +171,7 @@ final class JetcdTransactions implements Transactions {
         return new Cmp(bytes(comparison.key()), sign, target);
     }
 
-    private static Entry entry(KeyValue pair) {
+    static Entry entry(KeyValue pair) {
         return new Entry(
                 pair.getKey().toString(StandardCharsets.UTF_8),
                 pair.getModRevision(),
@@ -157,7 +181,7 @@ final class JetcdTransactions implements Transactions {
                 pair.getLease());
     }
 
-    private static ByteSequence bytes(String text) {
+    static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 }

@@ -14,13 +14,16 @@ import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.Documented;
 import io.schism.harness.system.Packaging;
 import io.schism.harness.system.SystemOptions;
+import io.schism.harness.system.SystemWorkloads;
 import io.schism.harness.system.TestDefaults;
 import io.schism.harness.system.timeouts.TimeoutModel;
 import io.schism.harness.system.timeouts.Tunable;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
+import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
+import io.schism.workloads.application.ApplicationWorkload;
 import io.schism.workloads.store.StoreWorkload;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +39,15 @@ import java.util.stream.Stream;
 
 /** Provides {@code --system etcd}. Supports etcd 3.4 and later, as a local binary or a container image. */
 public final class EtcdProvider
-        implements DatabaseProvider, Attachable, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat {
+        implements DatabaseProvider,
+                Attachable,
+                Tunable,
+                Documented,
+                TestDefaults,
+                SystemWorkloads,
+                Binaries,
+                KnownBugs,
+                LogFormat {
     private static final String API_SERVER = "kube-apiserver";
     /**
      * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
@@ -195,6 +206,20 @@ public final class EtcdProvider
                 : Duration.ofSeconds(5);
     }
 
+    /** Uses three members to test a client library, so that a fault of one member hits more of its connections. */
+    @Override
+    public int defaultNodeCount(Workload workload) {
+        return workload.testsClients() ? 3 : defaultNodeCount();
+    }
+
+    /** Leaves out the workloads that test a client library, because a campaign's default client is Schism's own. */
+    @Override
+    public List<SessionWorkload> nightlyWorkloads() {
+        return SystemWorkloads.super.nightlyWorkloads().stream()
+                .filter(workload -> !workload.testsClients())
+                .toList();
+    }
+
     /**
      * Uses more clients for the {@code store} workload: etcd batches concurrent requests, so throughput rises at the
      * same CPU cost.
@@ -206,9 +231,15 @@ public final class EtcdProvider
                 : workload.defaultProcessesPerNode();
     }
 
-    /** Selects {@code store} for the proxy, which merges watches and caches reads; a register exercises neither. */
+    /**
+     * Selects {@code application} for jetcd, and {@code store} for the proxy, which merges watches and caches reads. A
+     * register exercises little of either.
+     */
     @Override
     public Optional<String> defaultWorkload(Map<String, String> settings) {
+        if (EtcdSettings.Client.JETCD.toString().equals(settings.get(EtcdSettings.CLIENT.name()))) {
+            return Optional.of(ApplicationWorkload.NAME);
+        }
         return "grpc".equals(settings.get(EtcdSettings.PROXY.name())) ? Optional.of("store") : Optional.empty();
     }
 
@@ -311,7 +342,7 @@ public final class EtcdProvider
 
     @Override
     public List<KnownBug> knownBugs() {
-        return EtcdBugs.ALL;
+        return Stream.concat(EtcdBugs.ALL.stream(), JetcdBugs.ALL.stream()).toList();
     }
 
     @Override
@@ -324,6 +355,7 @@ public final class EtcdProvider
     @Override
     public List<Recognizable> recognizableBugs() {
         return Stream.concat(KnownBugs.super.recognizableBugs().stream(), Stream.of(EtcdBugs.MISSING_PREV_KV))
+                .map(JetcdBugs::withWorkaround)
                 .toList();
     }
 }

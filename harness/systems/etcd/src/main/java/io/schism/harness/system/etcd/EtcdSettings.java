@@ -56,8 +56,9 @@ final class EtcdSettings {
     static final Parameter<Client> CLIENT = Parameter.choice(
             "client",
             Client.PINNED,
-            "Client library. Schism's own client (`pinned`) sends each request once, to one member. jetcd 0.8.2 retries"
-                    + " requests automatically, including writes, unless retries are disabled.");
+            "Client library. Schism's own client (`pinned`) sends each request once, to one member. `jetcd` is release "
+                    + Client.JETCD.release + " with all endpoints and its default options; it selects the `application`"
+                    + " workload by default. jetcd 0.8.2 also retries writes, unless retries are disabled.");
     static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.enumSet(
             "known-bugs",
             EtcdIssue.class,
@@ -134,14 +135,19 @@ final class EtcdSettings {
     }
 
     enum Client {
-        PINNED("pinned"),
-        RETRYING("jetcd-0.8.2"),
-        NOT_RETRYING("jetcd-0.8.2-without-retries");
+        PINNED("pinned", ""),
+        JETCD("jetcd", "0.8.7"),
+        RETRYING("jetcd-0.8.2", "0.8.2"),
+        NOT_RETRYING("jetcd-0.8.2-without-retries", "0.8.2");
+
+        /** The version of jetcd, or empty for Schism's own client. */
+        final String release;
 
         private final String id;
 
-        Client(String id) {
+        Client(String id, String release) {
             this.id = id;
+            this.release = release;
         }
 
         @Override

@@ -284,7 +284,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                 .build();
     }
 
-    private static ByteString end(KeyRange keys) {
+    static ByteString end(KeyRange keys) {
         return keys.end() == null ? ByteString.EMPTY : Bytes.of(keys.end());
     }
 
@@ -413,7 +413,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                 pair.getLease());
     }
 
-    private static Entry change(Event event) {
+    static Entry change(Event event) {
         KeyValue pair = event.getKv();
         return event.getType() == Event.EventType.DELETE
                 ? Entry.deletion(pair.getKey().toStringUtf8(), pair.getModRevision())

@@ -41,6 +41,7 @@ import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
 import io.schism.nemesis.target.UpgradeControl;
 import io.schism.results.RoleChange.Role;
+import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.GuardedObjects;
 import io.schism.workloads.client.KeyValue;
@@ -56,7 +57,6 @@ import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StreamedRanges;
 import io.schism.workloads.client.TransactionalStore;
 import io.schism.workloads.client.Transactions;
@@ -141,8 +141,8 @@ final class EtcdSystem
 
     private @Nullable ApiServers apiServers;
 
-    /** The session factories of the released jetcd client, by call timeout. Each has its own class loader. */
-    private final Map<Duration, SessionFactory> jetcdClients = new ConcurrentHashMap<>();
+    /** The jetcd release that the settings select, if any. */
+    private final Optional<ReleasedJetcd> jetcd;
 
     private final Map<Long, Node> members = new ConcurrentHashMap<>();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
@@ -156,6 +156,9 @@ final class EtcdSystem
         this.settings = settings;
         this.certificates =
                 settings.get(EtcdSettings.TLS) == Tls.MUTUAL ? Optional.of(new EtcdCertificates()) : Optional.empty();
+        this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
+                .filter(client -> client != Client.PINNED)
+                .map(ReleasedJetcd::new);
         this.roster = new EtcdRoster(release);
         this.apiServer = Optional.of(settings.get(EtcdSettings.API_SERVER))
                 .filter(program -> !program.isEmpty())
@@ -192,6 +195,7 @@ final class EtcdSystem
         description.putAll(settings.all());
         description.remove(EtcdSettings.PREFIX.name());
         apiServer.ifPresent(program -> description.put("api-server", ApiServers.version(program)));
+        jetcd.ifPresent(client -> description.put("jetcd", client.version()));
         description.put("pre-vote", EtcdFlags.preVote(release.version(), settings) ? "on" : "off");
         return description;
     }
@@ -218,9 +222,6 @@ final class EtcdSystem
 
     @Override
     public void prepare(Environment environment, Path runDirectory) {
-        if (settings.get(EtcdSettings.CLIENT) != Client.PINNED) {
-            ReleasedJetcd.requireInstalled();
-        }
         logs = runDirectory.resolve("nodes");
         certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
     }
@@ -404,7 +405,17 @@ final class EtcdSystem
         if (!missing.contains(OptionalApi.RANGE_STREAM)) {
             abilities.add(new RangeStream(channel));
         }
-        return new CompositeSession(channel::close, abilities.toArray());
+        PinnedLibrary library = new PinnedLibrary(
+                limit -> channel(address, limit),
+                limited -> new EtcdStore(limited, new EtcdLeases(limited), serializable, checkedIssues),
+                deadline);
+        abilities.add(library);
+        return new CompositeSession(
+                () -> {
+                    library.close();
+                    channel.close();
+                },
+                abilities.toArray());
     }
 
     @Override
@@ -431,10 +442,11 @@ final class EtcdSystem
         if (apiServer.isPresent()) {
             return ApiServers.CAPABILITIES;
         }
-        if (settings.get(EtcdSettings.CLIENT) != Client.PINNED) {
-            return Set.of(KeyValue.class, Transactions.class);
+        if (jetcd.isPresent()) {
+            return Set.of(KeyValue.class, Transactions.class, ClientLibrary.class);
         }
         Set<Class<?>> abilities = new HashSet<>(CAPABILITIES);
+        abilities.add(ClientLibrary.class);
         abilities.add(StreamedRanges.class);
         return OptionalApi.without(missing, abilities);
     }
@@ -460,6 +472,13 @@ final class EtcdSystem
                 .orElse(context.address());
     }
 
+    @Override
+    public Optional<String> capabilitiesLimitedBy() {
+        return apiServer
+                .map(any -> "--set api-server")
+                .or(() -> jetcd.map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT)));
+    }
+
     /** Connects a workload through the client that the settings select. The harness always probes members directly. */
     @Override
     public Session connect(ClientContext context) {
@@ -469,17 +488,14 @@ final class EtcdSystem
                     .sessionFactory(context.timeout())
                     .open(environment.nodes().indexOf(context.node()));
         }
-        Client client = settings.get(EtcdSettings.CLIENT);
-        if (context.workload().isEmpty() || client == Client.PINNED) {
-            return pinnedSession(clientAddress(context), context.timeout());
-        }
-        List<InetSocketAddress> addresses =
-                environment.nodes().stream().map(environment::clientAddress).toList();
-        return jetcdClients
-                .computeIfAbsent(
-                        context.timeout(),
-                        timeout -> ReleasedJetcd.stores(addresses, timeout, client == Client.RETRYING))
-                .open(environment.nodes().indexOf(context.node()));
+        return context.workload().isPresent() && jetcd.isPresent()
+                ? jetcd.get().connect(context)
+                : pinnedSession(clientAddress(context), context.timeout());
+    }
+
+    @Override
+    public void warmUp(Environment environment) {
+        jetcd.ifPresent(client -> client.warmUp(environment));
     }
 
     private OperatorClient<PinnedChannel> operator(Environment environment) {

@@ -1,7 +1,18 @@
 package io.schism.harness.system.etcd;
 
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.system.ClientContext;
+import io.schism.harness.system.etcd.EtcdSettings.Client;
+import io.schism.workloads.client.ClientLibrary;
+import io.schism.workloads.client.ClientLibrary.Subscription;
+import io.schism.workloads.client.ClientLibrary.WatchRequest;
+import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
+import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
@@ -13,16 +24,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Loads the released jetcd 0.8.2 client, which retries writes that may already have been applied. An isolated class
- * loader keeps its gRPC, Netty and protobuf versions apart from the harness's. Only the interfaces in
- * {@code io.schism.workloads.client} and their request and response types are shared.
+ * Loads a release of jetcd, together with the adapter that all releases share. An isolated class loader keeps its gRPC,
+ * Netty and protobuf versions apart from the harness's. Only the interfaces in
+ * {@code io.schism.workloads.client} and their request and response types are shared. Thread-safe.
  */
 final class ReleasedJetcd {
     private static final String ENTRY = "io.schism.jetcd.JetcdStores";
+    /** The module of the adapter, which also holds the oldest release. */
+    private static final String ADAPTER = "jetcd";
+
     private static final String REPAIR = "use the release archive, or run mvn package in a clone";
     private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.replay.");
 
@@ -32,75 +48,125 @@ final class ReleasedJetcd {
      */
     private static final Logger NETTY = Logger.getLogger("io.netty");
 
-    private ReleasedJetcd() {}
+    private static final String UNUSED_KEY = "warm-up";
+    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Client client;
+    private final ClassLoader loader;
+    private final Map<Duration, SessionFactory> factories = new ConcurrentHashMap<>();
 
     /**
-     * Returns a factory for clients that are configured with all members as endpoints.
+     * Finds the release, so that a run without it fails before it starts rather than in every client.
      *
-     * @param timeout timeout of each call
-     * @param retries whether to keep jetcd's default retries
-     * @throws EnvironmentException if the jetcd module has not been built
+     * @throws EnvironmentException if the jetcd modules have not been built
      */
-    static SessionFactory stores(List<InetSocketAddress> members, Duration timeout, boolean retries) {
+    ReleasedJetcd(Client client) {
+        this.client = client;
+        this.loader = loader(client);
+    }
+
+    String version() {
+        return client.release;
+    }
+
+    /** Opens a session for a workload. */
+    Session connect(ClientContext context) {
+        Environment environment = context.environment();
+        return stores(members(environment), context.timeout())
+                .open(environment.nodes().indexOf(context.node()));
+    }
+
+    private static List<InetSocketAddress> members(Environment environment) {
+        return environment.nodes().stream().map(environment::clientAddress).toList();
+    }
+
+    /**
+     * Returns the factory for clients that have all members as endpoints.
+     *
+     * @param members the members, which count only in the first call with this timeout
+     * @param timeout timeout of each call
+     */
+    SessionFactory stores(List<InetSocketAddress> members, Duration timeout) {
+        return factories.computeIfAbsent(timeout, key -> newFactory(members, timeout));
+    }
+
+    private SessionFactory newFactory(List<InetSocketAddress> members, Duration timeout) {
         List<String> endpoints = members.stream()
                 .map(member -> "http://" + member.getHostString() + ":" + member.getPort())
                 .toList();
         try {
-            return loader().loadClass(ENTRY)
+            return loader.loadClass(ENTRY)
                     .asSubclass(SessionFactory.class)
                     .getConstructor(List.class, Duration.class, boolean.class)
-                    .newInstance(endpoints, timeout, retries);
+                    .newInstance(endpoints, timeout, client != Client.NOT_RETRYING);
         } catch (ReflectiveOperationException e) {
-            throw new EnvironmentException("jetcd 0.8.2 cannot be loaded (" + e + "); " + REPAIR, e);
+            throw new EnvironmentException("jetcd " + client.release + " cannot be loaded (" + e + "); " + REPAIR, e);
         }
     }
 
-    /**
-     * Checks that the client can be loaded, so that a run fails before it starts rather than in every client.
-     *
-     * @throws EnvironmentException if the jetcd module has not been built
-     */
-    static void requireInstalled() {
-        var unused = jars();
+    /** Loads most of jetcd's classes, which takes seconds on a busy machine, with requests that change nothing. */
+    void warmUp(Environment environment) {
+        try (Session session = newFactory(members(environment), WARM_UP_TIMEOUT).open(0)) {
+            ClientLibrary library = session.require(ClientLibrary.class);
+            WatchRequest watch = new WatchRequest(KeyRange.one(UNUSED_KEY), 0, true, true, false);
+            try (Subscription watching = library.watch(watch, new ClientLibrary.Listener() {});
+                    Subscription renewing = library.keepAlive(1, WARM_UP_TIMEOUT, new ClientLibrary.Listener() {})) {
+                var unused = library.execute(Txn.of(new Get(UNUSED_KEY)), WARM_UP_TIMEOUT);
+                var unusedLeader = library.leader(UNUSED_KEY, WARM_UP_TIMEOUT);
+            }
+        } catch (StoreException e) {
+            // The workload records the error if it persists.
+        }
     }
 
     /** Returns a class loader that sees only jetcd, the platform classes and the shared interfaces. */
-    static ClassLoader loader() {
+    static ClassLoader loader(Client client) {
         // Keep Vert.x from creating a directory in /tmp, which a killed run would leave behind.
         System.setProperty("vertx.disableFileCPResolving", "true");
         System.setProperty("vertx.disableFileCaching", "true");
         NETTY.setLevel(Level.SEVERE);
-        return new URLClassLoader("jetcd-0.8.2", jars().toArray(new URL[0]), new SharedApiClassLoader());
+        return new URLClassLoader(
+                "jetcd-" + client.release, jars(client).toArray(new URL[0]), new SharedApiClassLoader());
     }
 
     /**
-     * Finds jetcd in {@code lib/jetcd} of the release archive, or in {@code systems/jetcd/target} of a clone by searching
-     * upwards from this class's own location.
+     * Finds the adapter and the release in {@code lib} of the release archive, or in {@code systems} of a clone by
+     * searching upwards from this class's own location.
      */
-    private static List<URL> jars() {
+    private static List<URL> jars(Client client) {
+        String release = client == Client.JETCD ? "jetcd-latest" : ADAPTER;
         Path location = codeLocation();
         try {
-            Path bundled = location.resolveSibling("jetcd");
-            if (Files.isDirectory(bundled)) {
-                return jarsIn(bundled);
+            if (Files.isDirectory(location.resolveSibling(release))) {
+                List<URL> jars = jarsIn(location.resolveSibling(ADAPTER), "schism-*.jar");
+                jars.addAll(jarsIn(location.resolveSibling(release), "*.jar"));
+                return jars;
             }
             for (Path directory = location; directory != null; directory = directory.getParent()) {
-                Path target = directory.resolve("systems/jetcd/target");
-                if (Files.isDirectory(target.resolve("lib"))) {
-                    List<URL> jars = jarsIn(target.resolve("lib"));
-                    jars.add(0, target.resolve("classes").toUri().toURL());
+                Path systems = directory.resolve("systems");
+                Path libraries = systems.resolve(release).resolve("target/lib");
+                if (Files.isDirectory(libraries)) {
+                    List<URL> jars = jarsIn(libraries, "*.jar");
+                    jars.add(
+                            0,
+                            systems.resolve(ADAPTER)
+                                    .resolve("target/classes")
+                                    .toUri()
+                                    .toURL());
                     return jars;
                 }
             }
         } catch (IOException e) {
-            throw new EnvironmentException("the jars of jetcd 0.8.2 cannot be read (" + e + "); " + REPAIR, e);
+            throw new EnvironmentException(
+                    "the jars of jetcd " + client.release + " cannot be read (" + e + "); " + REPAIR, e);
         }
-        throw new EnvironmentException("jetcd 0.8.2 is not installed next to " + location + "; " + REPAIR);
+        throw new EnvironmentException(
+                "jetcd " + client.release + " is not installed next to " + location + "; " + REPAIR);
     }
 
-    private static List<URL> jarsIn(Path directory) throws IOException {
+    private static List<URL> jarsIn(Path directory, String glob) throws IOException {
         List<URL> jars = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
             for (Path file : files) {
                 jars.add(file.toUri().toURL());
             }

@@ -133,8 +133,12 @@ class EtcdSystemIT extends SystemContract {
 
     @Test
     void releasedJetcdSharesDataWithPinnedClient() {
-        SessionFactory jetcdSessions = ReleasedJetcd.stores(
-                environment.nodes().stream().map(environment::clientAddress).toList(), CALL_TIMEOUT, true);
+        SessionFactory jetcdSessions = new ReleasedJetcd(EtcdSettings.Client.RETRYING)
+                .stores(
+                        environment.nodes().stream()
+                                .map(environment::clientAddress)
+                                .toList(),
+                        CALL_TIMEOUT);
         try (Session session = jetcdSessions.open(0);
                 Session pinnedSession = stores.open(1)) {
             KeyValue store = session.capability(KeyValue.class).orElseThrow();

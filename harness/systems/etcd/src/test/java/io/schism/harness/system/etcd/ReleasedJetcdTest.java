@@ -14,12 +14,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class ReleasedJetcdTest {
-    @Test
-    void loadsReleasedVersionInIsolation() throws Exception {
-        try (URLClassLoader loader = (URLClassLoader) ReleasedJetcd.loader()) {
+    @ParameterizedTest
+    @EnumSource(names = {"JETCD", "RETRYING"})
+    void loadsReleasedVersionInIsolation(EtcdSettings.Client release) throws Exception {
+        try (URLClassLoader loader = (URLClassLoader) ReleasedJetcd.loader(release)) {
             Class<?> client = loader.loadClass("io.etcd.jetcd.Client");
             Class<?> ownChannel = loader.loadClass("io.grpc.ManagedChannel");
 
@@ -27,7 +30,7 @@ class ReleasedJetcdTest {
                             .getCodeSource()
                             .getLocation()
                             .getPath())
-                    .endsWith("jetcd-core-0.8.2.jar");
+                    .endsWith("jetcd-core-" + release.release + ".jar");
             assertThat(client.getClassLoader()).isSameAs(loader);
             assertThat(ownChannel).isNotSameAs(io.grpc.ManagedChannel.class);
             assertThat(loader.loadClass(SessionFactory.class.getName())).isSameAs(SessionFactory.class);
@@ -38,8 +41,8 @@ class ReleasedJetcdTest {
 
     @Test
     void treatsUnreachableMemberAsIndeterminate() {
-        SessionFactory stores =
-                ReleasedJetcd.stores(List.of(new InetSocketAddress("127.0.0.1", 1)), Duration.ofMillis(300), true);
+        SessionFactory stores = new ReleasedJetcd(EtcdSettings.Client.RETRYING)
+                .stores(List.of(new InetSocketAddress("127.0.0.1", 1)), Duration.ofMillis(300));
         try (Session session = stores.open(0)) {
             KeyValue store = session.capability(KeyValue.class).orElseThrow();
 
