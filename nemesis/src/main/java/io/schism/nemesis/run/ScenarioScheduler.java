@@ -63,7 +63,7 @@ public final class ScenarioScheduler {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(1200);
 
     /** The longest time for which a follower is cut off before a full-cluster stop, so that it misses a snapshot. */
-    private static final Duration SNAPSHOT_LEAD = Duration.ofMillis(2500);
+    private static final Duration SNAPSHOT_LEAD = Duration.ofSeconds(4);
 
     /** The time that a full-cluster stop needs before the end of the run. */
     private static final Duration STOP_RESERVE = Duration.ofMillis(700);

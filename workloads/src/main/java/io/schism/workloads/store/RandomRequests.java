@@ -176,7 +176,20 @@ final class RandomRequests {
     private Put partialPut(int key) {
         return random.nextInt(3) == 0
                 ? new Put(KnownState.key(KnownState.KEYS - 1), "", lease(), random.nextBoolean(), Keep.VALUE)
-                : new Put(KnownState.key(key), value(), 0, random.nextBoolean(), Keep.LEASE);
+                : new Put(KnownState.key(leasedKey(key)), value(), 0, random.nextBoolean(), Keep.LEASE);
+    }
+
+    /** Returns a random key that was last seen with a lease, or the fallback if there is none. */
+    private int leasedKey(int fallback) {
+        int first = random.nextInt(KnownState.KEYS);
+        for (int i = 0; i < KnownState.KEYS; i++) {
+            int key = (first + i) % KnownState.KEYS;
+            Entry entry = known.latest[key];
+            if (entry != null && entry.lease() > 0) {
+                return key;
+            }
+        }
+        return fallback;
     }
 
     private int key() {
@@ -196,13 +209,13 @@ final class RandomRequests {
         int draw = random.nextInt(10);
         String value = value()
                 + (random.nextInt(200) == 0 ? ".".repeat(ScaleParameters.logUniform(MAX_VALUE_LENGTH, random)) : "");
-        return new Put(KnownState.key(key), value, draw == 0 ? lease() : 0, draw > 7);
+        return new Put(KnownState.key(key), value, draw < 2 ? lease() : 0, draw > 7);
     }
 
     /** Returns the current lease of a random client, or 0 for none. */
     private long lease() {
         long lease = 0;
-        for (int attempt = 0; attempt < 3 && lease == 0 && known.store.leases(); attempt++) {
+        for (int attempt = 0; attempt < 5 && lease == 0 && known.store.leases(); attempt++) {
             lease = known.clients[random.nextInt(known.clients.length)].lease();
         }
         return lease;
@@ -316,15 +329,24 @@ final class RandomRequests {
 
     /** Returns a comparison on the key, or occasionally on a small range that starts at it. */
     private Comparison comparison(int key) {
-        Comparison one = likelyComparison(key);
+        Comparison one = has(Feature.LEASE_COMPARISONS) && random.nextInt(6) == 0
+                ? leaseComparison(leasedKey(key))
+                : likelyComparison(key);
         return has(Feature.RANGE_COMPARISONS) && random.nextInt(8) == 0
                 ? new Comparison(
                         one.key(),
                         one.column(),
                         Operator.values()[random.nextInt(4)],
                         one.operand(),
-                        smallRange(key).end())
+                        smallRange(KnownState.number(one.key())).end())
                 : one;
+    }
+
+    /** Returns a comparison of the key's lease with the one that it last had, or with another. */
+    private Comparison leaseComparison(int key) {
+        Entry entry = known.latest[key];
+        long lease = entry == null || random.nextBoolean() ? lease() : Math.max(0, entry.lease());
+        return new Comparison(KnownState.key(key), Column.LEASE, Operator.values()[random.nextInt(4)], lease);
     }
 
     /** Returns a comparison that usually succeeds, based on the key's last known entry. */
@@ -333,13 +355,7 @@ final class RandomRequests {
         Entry entry = latest == null || latest.deleted() ? null : latest;
         Operator sign = random.nextInt(12) < 9 ? Operator.EQUAL : Operator.values()[random.nextInt(4)];
         String name = KnownState.key(key);
-        return switch (random.nextInt(has(Feature.LEASE_COMPARISONS) ? 6 : 5)) {
-            case 5 ->
-                new Comparison(
-                        name,
-                        Column.LEASE,
-                        sign,
-                        entry == null || random.nextBoolean() ? lease() : Math.max(0, entry.lease()));
+        return switch (random.nextInt(5)) {
             case 0 ->
                 entry == null
                         ? new Comparison(name, Column.VERSION, sign, 0L)

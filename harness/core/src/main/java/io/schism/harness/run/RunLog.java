@@ -66,7 +66,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     private final UnsavedWrites unsaved = new UnsavedWrites();
     private final StallDetector detector;
     private final LongSummaryStatistics stalls = new LongSummaryStatistics();
-    private @Nullable RoleWatch roles;
+    private volatile @Nullable RoleWatch roles;
     private LogFormat logFormat = LogFormat.TEXT;
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
 
@@ -104,7 +104,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         this.coverage = new CoverageCheck(
                 info,
                 () -> new ClusterEvents(directory.readRecentFaults(), directory.readRecentRoles(), null),
-                () -> new ClusterEvents(directory.readFaults(), directory.readRoles(), directory.readSnapshots()));
+                () -> new ClusterEvents(directory.readFaults(), directory.readRoles(), installedSnapshots()));
         this.faults = new JsonLines(directory.faultsFile());
         this.recorder = Recorder.open(
                 directory.historyFile(),
@@ -366,6 +366,12 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     @Override
     public Set<Coverage> missing() {
         return coverage.uncovered();
+    }
+
+    /** Returns the live count of snapshots. The run directory has it only after the run, too late to steer by. */
+    private @Nullable Long installedSnapshots() {
+        RoleWatch watch = roles;
+        return watch == null ? null : watch.installedSnapshots();
     }
 
     /** Returns the ids of the coverage conditions that the workload should provoke more often. Does not block. */

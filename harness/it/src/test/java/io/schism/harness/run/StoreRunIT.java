@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.harness.Requires;
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.run.FaultScenario;
 import io.schism.results.cluster.CoverageChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +77,18 @@ class StoreRunIT {
                 .containsAll(FaultScenario.Subject.CLUSTER.scenarios().stream()
                         .map(FaultScenario::coverage)
                         .toList());
+    }
+
+    /** With etcd 3.4's fixed 5,000 catch-up entries, only a restart makes a lagging member need a snapshot. */
+    @Test
+    @Tag("soak")
+    void installsSnapshotAlthoughMembersKeepManyEntries() {
+        Requires.etcd();
+        RunOutcome outcome = WholeRun.of(
+                store("etcd").settings(Map.of("catch-up-entries", "1000000")).timeLimit(Duration.ofSeconds(60)));
+
+        assertThat(CoverageChecker.counts(outcome.result()).get(Coverage.SNAPSHOT_INSTALLED))
+                .isPositive();
     }
 
     @Test

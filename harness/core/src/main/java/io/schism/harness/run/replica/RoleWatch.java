@@ -150,6 +150,11 @@ public final class RoleWatch implements AutoCloseable {
         return highestTerm.get();
     }
 
+    /** Returns the number of snapshots installed so far, or null if the logs do not report them. Thread-safe. */
+    public @Nullable Long installedSnapshots() {
+        return snapshots.values().stream().reduce(Long::sum).orElse(null);
+    }
+
     /** Reads the remaining lines and closes the files. Idempotent. */
     @Override
     public void close() {
