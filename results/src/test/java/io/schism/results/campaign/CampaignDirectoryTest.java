@@ -34,7 +34,7 @@ class CampaignDirectoryTest {
 
     private static final String FAILED_NOW = """
             {"number":4,"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
-            "failures":[],"incomplete":"no disk",\
+            "failures":[],"incomplete":"no disk","failedFast":false,\
             "started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
             "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[]}
             """;
