@@ -9,6 +9,7 @@ import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PowerFailures;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
@@ -59,6 +61,11 @@ final class Pass {
     private final StuckWatches stuckWatches;
     private final ResponseCheck responses;
     private final CompactionCheck compactions;
+    private final PowerFailures powerFailures = new PowerFailures();
+
+    /** The call that had returned the highest revision when the nemesis last recorded a power failure. */
+    private @Nullable Call beforePowerFailure;
+
     private final WatchProgress watchProgress = new WatchProgress();
 
     private final Map<Integer, Call> pending = new HashMap<>();
@@ -128,6 +135,7 @@ final class Pass {
             if (!operation.ofClient()) {
                 leases.fault(operation);
                 stuckWatches.fault();
+                beforePowerFailure = powerFailures.fault(operation) ? knownFrom : beforePowerFailure;
             } else if (operation.type() == Operation.Type.INVOKE) {
                 invoked(operation);
             } else {
@@ -245,6 +253,7 @@ final class Pass {
         } else if (!(call.request() instanceof KeepAlive)) {
             // The revision of a keep-alive comes from the node's local state and may be stale.
             responses.checkRealTimeOrder(call, response);
+            checkReuse(call, response);
             await(ResponseCheck.lastRevisionNeeded(call.request(), response), false, () -> {
                 checked++;
                 responses.check(call, response);
@@ -253,6 +262,23 @@ final class Pass {
         }
         if (response != null && !overdue) {
             call.unlink();
+        }
+    }
+
+    private void checkReuse(Call call, StoreResponse response) {
+        if (response.changed()) {
+            powerFailures
+                    .reusedBy(call.invocation(), call.revision())
+                    .ifPresent(before -> violations.add(new PendingViolation(
+                                    Stage.ROLLBACK,
+                                    index,
+                                    PowerFailures.REVISION_REUSED,
+                                    PowerFailures.describe(
+                                            call.request().toString(), call.completion(), call.revision(), before))
+                            .withDetail("revision", call.revision())
+                            .withDetail("failing", index)
+                            .withCall(call)
+                            .withResponse(Objects.requireNonNull(beforePowerFailure), before.revision())));
         }
     }
 
@@ -305,6 +331,7 @@ final class Pass {
         if (revision > known) {
             known = revision;
             knownFrom = call;
+            powerFailures.observed(call.completion(), revision);
         }
     }
 

@@ -22,6 +22,7 @@ final class PendingViolation {
 
     /** The kinds of rules, in the order of the report: a defect of the log comes before what follows from it. */
     enum Stage {
+        ROLLBACK,
         DELIVERY,
         DIVERGENCE,
         CONTINUITY,

@@ -7,6 +7,7 @@ import io.schism.checkers.Formats;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PowerFailures;
 import io.schism.checkers.watch.RecordedWatch.Response;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,6 +54,7 @@ public final class Watch implements Checker {
         ViolationCollector findings = new ViolationCollector(NAME, budget);
         List<RecordedWatch> streams = streams(history, findings);
         KnownChanges known = KnownChanges.of(history, streams);
+        checkRevisionsAfterPowerFailures(history, findings);
         for (RecordedWatch stream : streams) {
             for (Rules.Rule rule : Rules.ALL) {
                 rule.guarantee()
@@ -77,6 +79,30 @@ public final class Watch implements Checker {
                 events == 0 ? "no watch delivered an event" : null,
                 "no violation in " + Formats.count(events, "event") + " from " + Formats.count(streams.size())
                         + (streams.size() == 1 ? " watch" : " watches"));
+    }
+
+    /** Reports a reused revision before the events that seem missed or wrong because of it. */
+    private static void checkRevisionsAfterPowerFailures(History history, ViolationCollector findings) {
+        PowerFailures failures = new PowerFailures();
+        for (int i = 0; i < history.size(); i++) {
+            Operation operation = history.get(i);
+            if (!operation.ofClient()) {
+                var unused = failures.fault(operation);
+            } else if (operation.type() == Operation.Type.OK
+                    && operation.f().equals("put")
+                    && history.pairOf(i) != History.NONE
+                    && operation.value() instanceof Map<?, ?> write
+                    && write.get("revision") instanceof Long revision) {
+                Operation invocation = history.get(history.pairOf(i));
+                failures.reusedBy(invocation, revision)
+                        .ifPresent(before -> findings.add(
+                                PowerFailures.REVISION_REUSED,
+                                PowerFailures.describe("a write of " + write.get("key"), operation, revision, before),
+                                List.of(before.completion(), invocation, operation),
+                                Map.of("revisions", List.of(revision), "failing", operation.index())));
+                failures.observed(operation, revision);
+            }
+        }
     }
 
     static List<RecordedWatch> streams(History history, ViolationCollector findings) {

@@ -39,6 +39,8 @@ public final class StoreWorkload implements SessionWorkload {
                         + " traffic 30 to 250 ms late, to expose stale reads. A client that has waited for 1 s continues on a spare"
                         + " process, so late responses are checked too; three processes in four are spares. Watches on every node"
                         + " record all events. The checker replays them and compares every response with the state at its revision."
+                        + " At the end, while nobody else writes, watch progress must reach the newest revision after bursts of writes, and a"
+                        + " watch starts thousands of revisions behind, beside a current one."
                         + " Only single-key requests are required: the workload leaves out what a system lacks, and the verdict"
                         + " lists it as not tested. Without watches, responses are compared with each other, and the verdict is"
                         + " *invalid* or *unknown*",

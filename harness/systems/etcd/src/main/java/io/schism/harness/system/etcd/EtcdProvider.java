@@ -342,7 +342,9 @@ public final class EtcdProvider
 
     @Override
     public List<KnownBug> knownBugs() {
-        return Stream.concat(EtcdBugs.ALL.stream(), JetcdBugs.ALL.stream()).toList();
+        return Stream.of(EtcdBugs.ALL, JetcdBugs.ALL, ServerBugs.OF_PROXY)
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override

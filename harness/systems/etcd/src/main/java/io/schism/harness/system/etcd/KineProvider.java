@@ -1,5 +1,7 @@
 package io.schism.harness.system.etcd;
 
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.Settings;
@@ -13,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Provides {@code --system kine}: kine on SQLite, which k3s uses in place of etcd. */
-public final class KineProvider extends CompatibleProvider {
+public final class KineProvider extends CompatibleProvider implements KnownBugs {
     private static final Parameter<Synchronous> SYNCHRONOUS = Parameter.choice(
             "synchronous",
             Synchronous.NORMAL,
@@ -75,6 +77,18 @@ public final class KineProvider extends CompatibleProvider {
         description.put("binary", program);
         description.putAll(settings.all());
         return new CompatibleServer(description, (node, all) -> command(program, settings, node, all.size()));
+    }
+
+    @Override
+    public List<KnownBug> knownBugs() {
+        return ServerBugs.OF_KINE;
+    }
+
+    @Override
+    public List<Recognizable> recognizableBugs() {
+        return KnownBugs.super.recognizableBugs().stream()
+                .map(ServerBugs::withKineWorkaround)
+                .toList();
     }
 
     private static List<String> command(String program, Settings settings, NodeConfig node, int nodes) {

@@ -2,9 +2,22 @@ package io.schism.harness.system.etcd;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.harness.environment.EnvironmentException;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
+
 /** Skips tests that need an etcd release that is not installed. */
 public final class NeedsEtcd {
     private NeedsEtcd() {}
+
+    /** Skips the test unless this release of kine is in the cache. */
+    public static void kine(String version) {
+        try {
+            new KineReleases().program(Optional.of(version));
+        } catch (EnvironmentException missing) {
+            Assumptions.abort("needs a kine " + version + " (./schism fetch kine " + version + ")");
+        }
+    }
 
     /** Skips the test unless a release of this minor version, such as "3.7", is in the cache. */
     public static void version(String version) {

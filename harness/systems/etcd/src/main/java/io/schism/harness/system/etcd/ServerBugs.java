@@ -1,0 +1,110 @@
+package io.schism.harness.system.etcd;
+
+import static io.schism.harness.bugs.KnownBug.entry;
+
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBug.Requirement;
+import io.schism.harness.bugs.KnownBugs.Recognizable;
+import io.schism.harness.bugs.Signature;
+import java.util.List;
+import java.util.Map;
+
+/** The known bugs of the gRPC proxy and of kine. Default runs show them, so none needs a plan. */
+final class ServerBugs {
+    private static final String ETCD =
+            "--system etcd --binary 3.7 --nodes 3 --workload store --faults none --time-limit 40s";
+    private static final Map<String, String> PROXIED = Map.of("proxy", "grpc");
+
+    private static final String KINE = "--system kine --workload store --faults none --time-limit 30s";
+    private static final String KINE_CONTROL =
+            "--system etcd --nodes 1 --workload store --faults none --time-limit 30s";
+    private static final String POWER =
+            "--system kine --workload kubernetes --faults power --fault-interval 4s --time-limit 14s";
+    private static final Requirement NEEDS_KINE =
+            Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8), and any etcd for the control run");
+
+    static final List<KnownBug> OF_PROXY = List.of(
+            entry("grpc-proxy-lost-backlog", "etcd 3.7.5, grpc-proxy", "none")
+                    .breaks("a watch delivers every event", """
+                            A watch that is more than 1,000 revisions behind gets the first 1,000 and then the present, \
+                            without an error, if another client watches the same keys. The proxy takes the revision in the \
+                            header of a partial batch for the watch's position, and merges it into the current watch""")
+                    .recognizedBy(Signature.of(ServerSymptom.SKIPPED_BACKLOG, PROXIED))
+                    .reproduction(ETCD + " --set proxy=grpc")
+                    .control(ETCD)
+                    .reproduced(5, 5, 60),
+            entry("grpc-proxy-stuck-watch", "etcd 3.7.5, grpc-proxy", "none")
+                    .breaks("a watch delivers every event or ends with a true error", """
+                            A current watch falls silent for good, or is cancelled as compacted although its revision is \
+                            not""")
+                    .recognizedBy(Signature.of(ServerSymptom.SHARED_CANCELLATION, PROXIED))
+                    .reproduction(ETCD + " --set proxy=grpc")
+                    .control(ETCD)
+                    .reproduced(5, 5, 60));
+
+    /** The bugs of kine, in the order in which a violation is compared with them. */
+    static final List<KnownBug> OF_KINE = List.of(
+            entry("kine-revision-reused", "kine 0.17.8 on SQLite, default synchronous=NORMAL", "power failure")
+                    .requires(Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8)"))
+                    .breaks("durability", """
+                            Writes are acknowledged before SQLite syncs its log. A power failure loses them, and their \
+                            revisions are then given to other changes""")
+                    .recognizedBy(Signature.of(ServerSymptom.ROLLBACK, Map.of("synchronous", "normal")))
+                    .reproduction(POWER)
+                    .control(POWER + " --set synchronous=full")
+                    .reproduced(1, 1, 20),
+            kine("kine-lost-put", ServerSymptom.DROPPED_PUT, "an acknowledged put is written", """
+                    Put reads the key and then updates it if it is unchanged, but does not check the result. A put that \
+                    races with another write is acknowledged and never written""")
+                    .reproduced(5, 5, 60),
+            kine(
+                            "kine-txn-wrong-key",
+                            ServerSymptom.TXN_ON_ONE_KEY,
+                            "a transaction acts on the keys that it names",
+                            """
+                    Transactions are recognized by their outline and executed on a single key. If the comparison and a \
+                    step name different keys, the wrong key is compared, written or read""")
+                    .reproduced(5, 5, 60),
+            kine(
+                            "kine-stuck-progress",
+                            ServerSymptom.OLD_CURRENT_REVISION,
+                            "watch progress reaches the current revision",
+                            """
+                    Concurrent writes can leave the cached current revision behind until the next write. Progress \
+                    notifications, compactions and failed creates then report an old revision""")
+                    .reproduced(5, 5, 60),
+            kine("kine-txn-prev-kv", ServerSymptom.TXN_PREV_KV, "a write returns prev_kv if asked to", """
+                    A guarded update ignores prev_kv, and a guarded delete that asks for it returns the revision of a \
+                    later read instead of its own""")
+                    .reproduced(5, 5, 60),
+            kine(
+                            "kine-delete-missing-key",
+                            ServerSymptom.DELETE_OF_MISSING_KEY,
+                            "a transaction succeeds exactly if its comparison holds",
+                            """
+                    A delete that is guarded by mod_revision = 0 fails for a deleted key. A \
+                    guarded delete of a key that never existed succeeds and reports one deletion""")
+                    .reproduced(5, 5, 60));
+
+    private ServerBugs() {}
+
+    private static KnownBug.Builder kine(String name, ServerSymptom symptom, String guarantee, String mechanism) {
+        return entry(name, "kine 0.17.8 on SQLite", "none")
+                .requires(NEEDS_KINE)
+                .breaks(guarantee, mechanism)
+                .recognizedBy(Signature.of(symptom, Map.of()))
+                .reproduction(KINE)
+                .control(KINE_CONTROL);
+    }
+
+    /** Replaces the workaround that is derived from the control run where that run tests etcd instead of kine. */
+    static Recognizable withKineWorkaround(Recognizable bug) {
+        return switch (bug.id()) {
+            case "kine-revision-reused" -> bug;
+            case "kine-stuck-progress" ->
+                new Recognizable(bug.id(), bug.signature(), "write any key, which refreshes the revision");
+            default ->
+                new Recognizable(bug.id(), bug.signature(), "write only with the transactions that Kubernetes sends");
+        };
+    }
+}

@@ -1,0 +1,240 @@
+package io.schism.harness.system.etcd;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PowerFailures;
+import io.schism.checkers.replay.Comparison;
+import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Delete;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.harness.bugs.Symptom;
+import io.schism.harness.bugs.Violation;
+import io.schism.results.Failure;
+import io.schism.results.RunInfo;
+import io.schism.results.metrics.RecordedCall;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The symptoms of the known bugs of the gRPC proxy and of kine, as the {@code store} workload shows them. */
+enum ServerSymptom implements Symptom {
+    /** A watch skips events, soon after a watch on its node received a full batch of backlog. */
+    SKIPPED_BACKLOG("missed-events", "watches-diverged"),
+    /** A watch falls silent or is cancelled wrongly. */
+    SHARED_CANCELLATION("watch-stuck", "watch-cancelled-wrongly", "wrong-response"),
+    /** Anything that follows from losing the last revisions in a power failure. */
+    ROLLBACK,
+    /** A put outside a transaction is acknowledged, and its value never appears. */
+    DROPPED_PUT("lost-write", "wrong-response", "write-out-of-order", "revision-used-twice"),
+    /** Progress, or a response that changed nothing, has an old revision. */
+    OLD_CURRENT_REVISION("progress-stuck", "stale-read", "wrong-response"),
+    /** A transaction whose comparison and steps name different keys is executed on one of them. */
+    TXN_ON_ONE_KEY(
+            "lost-write",
+            "wrong-response",
+            "torn-write",
+            "unexpected-write",
+            "write-out-of-order",
+            "revision-used-twice"),
+    /** A transaction that asks for prev_kv returns none, or the wrong revision. */
+    TXN_PREV_KV("wrong-response", "lost-write", "revision-used-twice"),
+    /** A guarded delete has the wrong outcome if the key is missing. */
+    DELETE_OF_MISSING_KEY(
+            "wrong-response", "lost-write", "unexpected-write", "write-out-of-order", "revision-used-twice");
+
+    /** The most revisions that etcd sends in one response. */
+    private static final int BATCH = 1_000;
+
+    private static final long RECENT = TimeUnit.SECONDS.toNanos(10);
+
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of
+    private final Set<String> anomalies;
+
+    ServerSymptom(String... anomalies) {
+        this.anomalies = Set.of(anomalies);
+    }
+
+    @Override
+    public boolean resembles(Violation violation) {
+        String anomaly = violation.evidence().title();
+        if (this != ROLLBACK && !anomalies.contains(anomaly)) {
+            return false;
+        }
+        Optional<RecordedCall> call = offending(violation);
+        StoreRequest request = call.map(each -> request(each.invocation())).orElse(null);
+        return switch (this) {
+            case SKIPPED_BACKLOG ->
+                watchesOfNode(violation)
+                        .anyMatch(poll ->
+                                Math.abs(violation.time() - poll.time()) < RECENT && revisionsIn(poll) >= BATCH);
+            case SHARED_CANCELLATION ->
+                anomaly.equals("wrong-response")
+                        ? request instanceof Compact
+                                && violation.evidence().operations().stream().anyMatch(ServerSymptom::cancelled)
+                        : watchesOfNode(violation)
+                                .anyMatch(poll -> cancelled(poll)
+                                        && call.filter(own -> poll.equals(own.completion()))
+                                                .isEmpty());
+            case ROLLBACK -> followsRollback(violation);
+            case DROPPED_PUT ->
+                request instanceof Put put && (anomaly.equals("lost-write") || !delivered(put, violation));
+            case OLD_CURRENT_REVISION ->
+                anomaly.equals("progress-stuck")
+                        || (anomaly.equals("stale-read") && request instanceof Compact)
+                        || (request instanceof Txn txn
+                                && guardsAbsence(txn)
+                                && !deletes(txn)
+                                && !succeeded(call.orElseThrow()));
+            case TXN_ON_ONE_KEY ->
+                transactions(violation, request)
+                        .anyMatch(txn -> keys(txn).distinct().count() > 1);
+            case TXN_PREV_KV ->
+                request instanceof Txn txn
+                        && txn.then().stream().anyMatch(ServerSymptom::asksForPrevious)
+                        && succeeded(call.orElseThrow());
+            case DELETE_OF_MISSING_KEY ->
+                transactions(violation, request)
+                        .anyMatch(txn -> deletes(txn) && (guardsAbsence(txn) || succeeded(call.orElseThrow())));
+        };
+    }
+
+    private static Optional<RecordedCall> offending(Violation violation) {
+        return calls(violation)
+                .filter(call -> call.completion() != null
+                        && violation.evidence().details().get("failing") instanceof Long failing
+                        && call.completion().index() == failing)
+                .findFirst();
+    }
+
+    private static Stream<RecordedCall> calls(Violation violation) {
+        Map<Integer, Operation> pending = new HashMap<>();
+        List<RecordedCall> calls = new ArrayList<>();
+        violation.evidence().operations().stream()
+                .filter(Operation::ofClient)
+                .sorted(Comparator.comparingLong(Operation::index))
+                .forEach(operation -> {
+                    Operation invocation = pending.remove(operation.process());
+                    if (operation.type() == Operation.Type.INVOKE) {
+                        pending.put(operation.process(), operation);
+                    } else if (invocation != null) {
+                        calls.add(new RecordedCall(invocation, operation));
+                    }
+                });
+        return calls.stream();
+    }
+
+    /** Returns the request of an invocation, or null if it belongs to another workload. */
+    private static @Nullable StoreRequest request(Operation invocation) {
+        try {
+            return StoreRequest.of(invocation.f(), invocation.value());
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Returns the offending transaction. If a watch revealed the violation, returns the indeterminate transactions that
+     * may have caused it, which are those of the last seconds.
+     */
+    private static Stream<Txn> transactions(Violation violation, @Nullable StoreRequest request) {
+        Stream<@Nullable StoreRequest> requests = request instanceof Changes
+                ? violation.run().history().operations().stream()
+                        .filter(each -> each.ofClient() && each.type() == Operation.Type.INFO)
+                        .filter(each -> Math.abs(violation.time() - each.time()) < RECENT)
+                        .map(ServerSymptom::request)
+                : Stream.of(request);
+        return requests.filter(Txn.class::isInstance)
+                .map(Txn.class::cast)
+                .filter(txn -> txn.then().size() <= 2);
+    }
+
+    private static boolean succeeded(RecordedCall call) {
+        return call.completion() != null
+                && call.completion().value() instanceof Map<?, ?> response
+                && Boolean.TRUE.equals(response.get("succeeded"));
+    }
+
+    private static Stream<KeyRange> keys(Txn txn) {
+        Stream<KeyRange> steps = Stream.concat(txn.then().stream(), txn.otherwise().stream())
+                .flatMap(step -> step instanceof Put put
+                        ? Stream.of(KeyRange.one(put.key()))
+                        : step instanceof Delete delete
+                                ? Stream.of(delete.keys())
+                                : step instanceof Get get ? Stream.of(get.keys()) : Stream.empty());
+        return Stream.concat(txn.comparisons().stream().map(Comparison::keys), steps);
+    }
+
+    private static boolean guardsAbsence(Txn txn) {
+        return txn.comparisons().size() == 1
+                && txn.comparisons().get(0).operand().equals(0L);
+    }
+
+    private static boolean deletes(Txn txn) {
+        return txn.then().stream().anyMatch(Delete.class::isInstance);
+    }
+
+    private static boolean asksForPrevious(StoreRequest step) {
+        return step instanceof Put put ? put.previous() : step instanceof Delete delete && delete.previous();
+    }
+
+    /** Returns the completions of the watch polls on the nodes whose watches the evidence shows. */
+    private static Stream<Operation> watchesOfNode(Violation violation) {
+        RunInfo info = violation.run().info();
+        Set<String> nodes = offending(violation)
+                .map(Stream::of)
+                .orElseGet(() -> calls(violation))
+                .map(call -> info.nodeOf(call.invocation().process()))
+                .collect(Collectors.toSet());
+        return polls(violation).filter(poll -> nodes.contains(info.nodeOf(poll.process())));
+    }
+
+    private static Stream<Operation> polls(Violation violation) {
+        return violation.run().history().operations().stream()
+                .filter(each -> each.f().equals("changes") && each.type() != Operation.Type.INVOKE);
+    }
+
+    private static boolean cancelled(Operation poll) {
+        return poll.f().equals("changes") && poll.errorKind() == ErrorKind.COMPACTED;
+    }
+
+    private static Stream<Entry> events(Operation poll) {
+        return poll.type() == Operation.Type.OK
+                ? ((WatchResponse) StoreResponse.of(new Changes(1, false), poll.value())).changes().stream()
+                : Stream.empty();
+    }
+
+    private static long revisionsIn(Operation poll) {
+        return events(poll).mapToLong(Entry::modRevision).distinct().count();
+    }
+
+    private static boolean delivered(Put put, Violation violation) {
+        return polls(violation)
+                .filter(poll -> Math.abs(violation.time() - poll.time()) < RECENT)
+                .flatMap(ServerSymptom::events)
+                .anyMatch(event -> put.value().equals(event.value()));
+    }
+
+    /** After a revision was reused, the log is a mix of two histories, so no other violation can be told apart. */
+    private static boolean followsRollback(Violation violation) {
+        CheckResult result = violation.run().result();
+        return result != null
+                && Failure.evidence(result).anyMatch(each -> each.title().equals(PowerFailures.REVISION_REUSED));
+    }
+}
