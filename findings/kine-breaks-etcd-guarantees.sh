@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # kine: a racing Put is acknowledged and never written, watch progress stays behind after concurrent creates, and some
-# transactions that it accepts do something else than on etcd.
+# transactions and watches that it accepts do something else than on etcd.
 #
 # kine 0.17.8 on SQLite. See docs/found/kine-*.md. Requires Go 1.26 and access to its module proxy; building kine takes
 # several minutes, unless KINE names a binary. With ENDPOINT=host:port, it runs against that server instead. An empty
@@ -100,6 +100,14 @@ func main() {
 	guarded(c, "c", update.Header.Revision, etcd.OpDelete("c"))
 	check("a delete guarded by mod_revision = 0 failed for a deleted key", !guarded(c, "c", 0, etcd.OpDelete("c")).Succeeded)
 	check("a delete guarded by mod_revision = 2 succeeded for a missing key", guarded(c, "d", 2, etcd.OpDelete("d")).Succeeded)
+
+	must(c.Put(ctx, "f", "x"))
+	unguarded := must(c.Txn(ctx).Then(etcd.OpGet("f"), etcd.OpDelete("f")).Commit())
+	check("an unguarded get and delete failed and left the key", !unguarded.Succeeded && must(c.Get(ctx, "f")).Count == 1)
+
+	deletions := c.Watch(ctx, "e", etcd.WithFilterPut())
+	guarded(c, "e", must(c.Put(ctx, "e", "x")).Header.Revision, etcd.OpDelete("e"))
+	check("a watch with NOPUT delivered a put", (<-deletions).Events[0].Type == etcd.EventTypePut)
 
 	report("acknowledged puts of 200 that were never written", lostPuts(c))
 	report("the burst after which progress was stuck", stuckProgress(c))

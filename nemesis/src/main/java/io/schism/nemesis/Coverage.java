@@ -73,6 +73,8 @@ public enum Coverage {
             "writes sent while most nodes were down"),
     INDETERMINATE_WRITE(
             "indeterminate-write", "indeterminate write", "indeterminate writes", "writes without a known outcome"),
+    LAGGING_WATCH("lagging-watch", "watch over 1,000 revisions behind", "watches over 1,000 revisions behind", 0),
+    QUIET_PROGRESS("quiet-progress", "watch progress after a burst", "times watch progress followed a burst", 0),
     COMPACTION("compaction", "compaction", "compactions", "compactions"),
     CLOCK_FAULT("clock-fault", "clock fault", "clock faults", "clocks set wrong"),
     DISK_FAULT("disk-fault", "disk fault", "disk faults", "disks that failed or were slow"),

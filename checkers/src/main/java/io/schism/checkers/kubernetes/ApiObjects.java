@@ -10,6 +10,7 @@ import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PowerFailures;
 import io.schism.checkers.watch.KnownChanges;
 import io.schism.checkers.watch.KnownChanges.PriorState;
 import io.schism.checkers.watch.Watch;
@@ -124,7 +125,9 @@ public final class ApiObjects implements Checker {
     }
 
     private static String anomaly(String watchGuarantee) {
-        return NAMES.getOrDefault(watchGuarantee, "wrong-event");
+        return watchGuarantee.equals(PowerFailures.REVISION_REUSED)
+                ? watchGuarantee
+                : NAMES.getOrDefault(watchGuarantee, "wrong-event");
     }
 
     /** Returns the prefix of a violation message, such as {@code "Stale list: "}. */

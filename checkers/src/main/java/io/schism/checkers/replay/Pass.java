@@ -244,6 +244,7 @@ final class Pass {
             writes.completed(call, response);
             leases.completed(call, response);
             stuckWatches.completed(call, completion, response);
+            responses.checkShape(call, completion);
             compactions.completed(call);
         }
         if (response == null) {

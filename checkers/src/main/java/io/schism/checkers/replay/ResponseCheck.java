@@ -18,6 +18,7 @@ import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Checks single responses against real time and against the state at their revision. Not thread-safe. */
 final class ResponseCheck {
@@ -73,6 +74,16 @@ final class ResponseCheck {
             }
         }
         return last;
+    }
+
+    /** Reports a response that the client could not match to its request. */
+    void checkShape(Call call, Operation completion) {
+        if (completion.type() == Operation.Type.INFO
+                && completion.value() instanceof Map<?, ?> value
+                && value.get(Replay.MISSHAPEN) instanceof String problem) {
+            String message = "Wrong response: " + call + " " + problem + Witnesses.time(completion);
+            violations.add(PendingViolation.of("wrong-response", call, message, null, call.known()));
+        }
     }
 
     /** Checks that a response is not older than what any client had observed when the request was sent. */

@@ -83,6 +83,7 @@ final class WatchCheck {
                         + completion.origin() + " delivered " + Entry.events(actual, expected)
                         + Witnesses.time(completion) + "; expected " + Entry.events(expected, actual);
                 violations.add(wrongEvent(poll, message, revision)
+                        .withDetail("failing", completion.index())
                         .withResponse(poll, revision)
                         .withResponse(log.at(revision).delivery(), revision));
                 return;

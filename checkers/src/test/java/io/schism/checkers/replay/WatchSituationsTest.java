@@ -148,6 +148,15 @@ class WatchSituationsTest {
     }
 
     @Test
+    void reportsAResponseThatCannotBelongToItsRequest() {
+        String txn = "1 invoke txn {\"then\":[[\"delete\",{\"key\":\"a\"}]]} @9\n1 info txn %s @10\n";
+
+        assertThat(anomalies(WRITES + txn.formatted("{\"misshapen\":\"failed\"}")))
+                .containsExactly("wrong-response");
+        assertThat(anomalies(WRITES + txn.formatted("null"))).isEmpty();
+    }
+
+    @Test
     void namesARevisionThatIsReusedAfterAPowerFailure() {
         String failure = """
                 nemesis info power {"id":1,"phase":"begun"} @20

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -15,6 +16,31 @@ import org.junit.jupiter.api.Test;
 
 class StatisticsTest {
     private final List<Operation> operations = new ArrayList<>();
+
+    @Test
+    void listsUnsupportedRequestsInsteadOfCountingThemAsFailures() {
+        History history = History.of(List.of(
+                new Operation(0, 0, 0, Operation.Type.INVOKE, "delete", null, null, null),
+                new Operation(
+                        1,
+                        1,
+                        0,
+                        Operation.Type.FAIL,
+                        "delete",
+                        null,
+                        null,
+                        "unsupported: UNIMPLEMENTED: no delete",
+                        null,
+                        ErrorKind.UNSUPPORTED),
+                new Operation(2, 2, 0, Operation.Type.INVOKE, "put", null, null, null),
+                new Operation(3, 3, 0, Operation.Type.OK, "put", null, null, null)));
+
+        CheckResult result = new Statistics().check(history, Budget.ofDefaults());
+
+        assertThat(result.reason()).isEqualTo("1 operation: 1 ok, 0 failed, 0 indeterminate");
+        assertThat(Statistics.untested(CheckResult.compose("run", List.of(result))))
+                .contains("not tested, because the server rejected them as unsupported: delete (no delete)");
+    }
 
     @Test
     void countsOutcomesByKindOfOperation() {

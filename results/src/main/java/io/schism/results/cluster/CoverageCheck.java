@@ -46,6 +46,7 @@ public final class CoverageCheck implements IncrementalCheck {
 
     private final Tally tally = new Tally();
     private final RaceCounter races;
+    private final WatchCounter watches = new WatchCounter();
     private long now;
     private long nextSteering;
     private volatile Set<String> lackingLoad = Set.of();
@@ -78,6 +79,7 @@ public final class CoverageCheck implements IncrementalCheck {
         if (invocation != null) {
             calls.add(CoveredCall.of(new RecordedCall(invocation, operation)));
             races.completed(invocation, operation);
+            watches.completed(invocation, operation);
         }
         if (now >= nextSteering) {
             nextSteering = now + STEERING_PERIOD;
@@ -144,6 +146,7 @@ public final class CoverageCheck implements IncrementalCheck {
         count(rest, events, total);
         Map<Coverage, @Nullable Long> counts = new CoverageCounter(info, events, now).counts(total);
         counts.putAll(races.counts());
+        counts.putAll(watches.counts());
         return counts;
     }
 }

@@ -400,7 +400,21 @@ class CoverageCheckerTest {
     }
 
     @Test
+    void countsEachLaggingWatchOnceAndProgressOnlyWhenItArrives() {
+        answered(0, 1, 2, "changes", Map.of("from", 1L, "until", 2_500L), Map.of("at", 1_000L));
+        answered(0, 3, 4, "changes", Map.of("from", 1_001L, "until", 2_500L), Map.of("at", 2_500L));
+        answered(1, 1, 2, "changes", Map.of("from", 1_600L, "until", 2_500L), Map.of("at", 2_500L));
+        answered(2, 1, 2, "changes", Map.of("key", "q", "from", 5L, "until", 9L), Map.of("at", 8L));
+        answered(2, 3, 4, "changes", Map.of("key", "q", "from", 9L, "until", 9L), Map.of("at", 9L));
+
+        assertThat(times(Coverage.LAGGING_WATCH)).isEqualTo(1);
+        assertThat(times(Coverage.QUIET_PROGRESS)).isEqualTo(1);
+    }
+
+    @Test
     void storesIdsAndReadsLegacyKeys() {
+        answered(1, 1, 2, "changes", Map.of("from", 1L, "until", 2L), Map.of("at", 2L));
+        answered(2, 1, 2, "changes", Map.of("key", "q", "from", 1L, "until", 2L), Map.of("at", 2L));
         call(0, 1, 2, "grant", Type.FAIL);
         call(0, 1, 2, "watch", Type.FAIL);
         call(0, 1, 2, "lock", Type.FAIL, Map.of("name", "l"));

@@ -21,14 +21,16 @@ final class GuardedWrites {
         NONE,
         GUARDS_OTHER_KEY,
         READS_OTHER_KEY,
-        ASKS_FOR_PREV_KV
+        ASKS_FOR_PREV_KV,
+        /** Reads and deletes the key without a guard, as older API servers do. */
+        UNGUARDED
     }
 
     private GuardedWrites() {}
 
     /** Returns a transaction on a shared key. Takes a unique value from {@code known}. */
     static Txn next(KnownState known, int number, RandomGenerator random) {
-        Variation variation = random.nextInt(5) > 0 ? Variation.NONE : Variation.values()[1 + random.nextInt(3)];
+        Variation variation = random.nextInt(5) > 0 ? Variation.NONE : Variation.values()[1 + random.nextInt(4)];
         int other = (number + 1) % KnownState.KEYS;
         int guarded = variation == Variation.GUARDS_OTHER_KEY ? other : number;
         Entry latest = known.latest[guarded];
@@ -36,6 +38,9 @@ final class GuardedWrites {
         List<Comparison> guard = List.of(Comparison.modRevisionIs(KnownState.key(guarded), expected));
 
         String key = KnownState.key(number);
+        if (variation == Variation.UNGUARDED) {
+            return Txn.of(new Get(key), new Delete(key));
+        }
         boolean previous = variation == Variation.ASKS_FOR_PREV_KV;
         List<StoreRequest> read =
                 List.of(new Get(KnownState.key(variation == Variation.READS_OTHER_KEY ? other : number)));

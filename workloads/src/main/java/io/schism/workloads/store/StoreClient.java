@@ -1,10 +1,15 @@
 package io.schism.workloads.store;
 
+import io.schism.checkers.Formats;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.FilteredWatchStore;
@@ -48,9 +53,20 @@ final class StoreClient implements Client {
     @Override
     public Outcome invoke(Operation invocation) {
         StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
-        return request instanceof Changes changes
-                ? follow(changes)
-                : Outcome.ok(store.execute(request).json());
+        return request instanceof Changes changes ? follow(changes) : execute(request);
+    }
+
+    private Outcome execute(StoreRequest request) {
+        StoreResponse response = store.execute(request);
+        if (request instanceof Txn txn && response instanceof TxnResult result) {
+            int steps = (result.succeeded() ? txn.then() : txn.otherwise()).size();
+            if (result.responses().size() != steps) {
+                String problem = "returned succeeded=" + result.succeeded() + " with "
+                        + Formats.count(result.responses().size(), "response") + " for " + Formats.count(steps, "step");
+                return Outcome.info(ErrorKind.OTHER, problem).withValue(Map.of(Replay.MISSHAPEN, problem));
+            }
+        }
+        return Outcome.ok(response.json());
     }
 
     private Outcome follow(Changes request) {

@@ -2,9 +2,9 @@ package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.harness.system.etcd.EtcdReleases;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
+import io.schism.harness.system.etcd.EtcdReleases;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import io.schism.results.Failure;
 import io.schism.results.store.RunStore;

@@ -5,6 +5,7 @@ import io.schism.harness.system.DatabaseProvider;
 import io.schism.harness.system.Documented;
 import io.schism.harness.system.TestDefaults;
 import io.schism.workloads.Workload;
+import io.schism.workloads.store.StoreWorkload;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,14 @@ abstract class CompatibleProvider implements DatabaseProvider, Documented, TestD
     @Override
     public Optional<String> defaultWorkload(Map<String, String> settings) {
         return Optional.of("store");
+    }
+
+    /** Gives {@code store} enough clients for all of its roles, including the watches of single keys. */
+    @Override
+    public int defaultProcessesPerNode(Workload workload) {
+        return workload instanceof StoreWorkload
+                ? 3 * workload.defaultProcessesPerNode() / 2
+                : workload.defaultProcessesPerNode();
     }
 
     @Override

@@ -58,6 +58,18 @@ final class ServerBugs {
                     races with another write is acknowledged and never written""")
                     .reproduced(5, 5, 60),
             kine(
+                            "kine-unguarded-delete",
+                            ServerSymptom.UNGUARDED_DELETE,
+                            "a transaction without comparisons succeeds",
+                            "A transaction that reads and deletes a key returns one response for its two steps, and can fail without deleting the key")
+                    .reproduced(5, 5, 60),
+            kine(
+                            "kine-panic",
+                            ServerSymptom.NIL_POINTER,
+                            "the server stays up",
+                            "The server exits with a nil pointer dereference")
+                    .reproduced(5, 5, 60),
+            kine(
                             "kine-txn-wrong-key",
                             ServerSymptom.TXN_ON_ONE_KEY,
                             "a transaction acts on the keys that it names",
@@ -72,6 +84,12 @@ final class ServerBugs {
                             """
                     Concurrent writes can leave the cached current revision behind until the next write. Progress \
                     notifications, compactions and failed creates then report an old revision""")
+                    .reproduced(5, 5, 60),
+            kine(
+                            "kine-watch-filters-ignored",
+                            ServerSymptom.IGNORED_FILTER,
+                            "a watch delivers only the requested events",
+                            "A watch with the NOPUT or NODELETE filter is accepted, and delivers both types of events")
                     .reproduced(5, 5, 60),
             kine("kine-txn-prev-kv", ServerSymptom.TXN_PREV_KV, "a write returns prev_kv if asked to", """
                     A guarded update ignores prev_kv, and a guarded delete that asks for it returns the revision of a \
@@ -101,6 +119,8 @@ final class ServerBugs {
     static Recognizable withKineWorkaround(Recognizable bug) {
         return switch (bug.id()) {
             case "kine-revision-reused" -> bug;
+            case "kine-watch-filters-ignored" ->
+                new Recognizable(bug.id(), bug.signature(), "filter events in the client");
             case "kine-stuck-progress" ->
                 new Recognizable(bug.id(), bug.signature(), "write any key, which refreshes the revision");
             default ->

@@ -45,6 +45,12 @@ enum ServerSymptom implements Symptom {
     DROPPED_PUT("lost-write", "wrong-response", "write-out-of-order", "revision-used-twice"),
     /** Progress, or a response that changed nothing, has an old revision. */
     OLD_CURRENT_REVISION("progress-stuck", "stale-read", "wrong-response"),
+    /** The server dereferences a nil pointer. */
+    NIL_POINTER(PanicRestarts.ANOMALY),
+    /** A transaction that reads and deletes without a guard has the wrong number of responses. */
+    UNGUARDED_DELETE("wrong-response"),
+    /** A watch delivers the type of event that it filters out. */
+    IGNORED_FILTER("wrong-event"),
     /** A transaction whose comparison and steps name different keys is executed on one of them. */
     TXN_ON_ONE_KEY(
             "lost-write",
@@ -102,6 +108,17 @@ enum ServerSymptom implements Symptom {
                                 && guardsAbsence(txn)
                                 && !deletes(txn)
                                 && !succeeded(call.orElseThrow()));
+            case NIL_POINTER ->
+                String.valueOf(violation.evidence().details().get(PanicRestarts.PANIC))
+                        .contains("nil pointer");
+            case UNGUARDED_DELETE ->
+                request instanceof Txn txn && txn.comparisons().isEmpty() && deletes(txn);
+            case IGNORED_FILTER ->
+                request instanceof Changes watch
+                        && watch.watched() != null
+                        && call.map(RecordedCall::completion).stream()
+                                .flatMap(ServerSymptom::events)
+                                .anyMatch(event -> !watch.watched().events().accepts(event.deleted()));
             case TXN_ON_ONE_KEY ->
                 transactions(violation, request)
                         .anyMatch(txn -> keys(txn).distinct().count() > 1);
@@ -111,7 +128,10 @@ enum ServerSymptom implements Symptom {
                         && succeeded(call.orElseThrow());
             case DELETE_OF_MISSING_KEY ->
                 transactions(violation, request)
-                        .anyMatch(txn -> deletes(txn) && (guardsAbsence(txn) || succeeded(call.orElseThrow())));
+                        .anyMatch(txn -> deletes(txn)
+                                && (succeeded(call.orElseThrow())
+                                        ? !deletionDelivered(txn, violation)
+                                        : guardsAbsence(txn)));
         };
     }
 
@@ -229,6 +249,16 @@ enum ServerSymptom implements Symptom {
                 .filter(poll -> Math.abs(violation.time() - poll.time()) < RECENT)
                 .flatMap(ServerSymptom::events)
                 .anyMatch(event -> put.value().equals(event.value()));
+    }
+
+    /** Returns whether a watch delivered the deletion of the transaction's key at the revision of the violation. */
+    private static boolean deletionDelivered(Txn txn, Violation violation) {
+        return violation.evidence().details().get("revision") instanceof Long revision
+                && polls(violation)
+                        .flatMap(ServerSymptom::events)
+                        .anyMatch(event -> event.deleted()
+                                && event.modRevision() == revision
+                                && keys(txn).anyMatch(keys -> keys.contains(event.key())));
     }
 
     /** After a revision was reused, the log is a mix of two histories, so no other violation can be told apart. */
