@@ -12,7 +12,7 @@ import io.schism.checkers.replay.StoreResponse;
  * {@link TransactionalStore}, {@link MultiVersionStore}, {@link WatchableStore}, {@link FilteredWatchStore},
  * {@link LeaseStore} or {@link LockStore}. The {@code store} workload uses those that exist.
  *
- * <p>All methods throw {@link StoreException} on failure, with {@link StoreException.Kind#INVALID_REQUEST} for an
+ * <p>All methods throw {@link StoreException} on failure, with {@link StoreException.Kind#UNSUPPORTED} for an
  * unsupported request.
  */
 public interface RevisionedStore {

@@ -408,7 +408,16 @@ class RecognitionTest {
                         "etcd-leases-after-partition",
                         "etcd-leases-after-pause",
                         "etcd-renewed-after-revocation",
-                        "etcd-first-event-lacks-previous-value");
+                        "etcd-first-event-lacks-previous-value",
+                        "kine-revision-reused",
+                        "kine-lost-put",
+                        "kine-unguarded-delete",
+                        "kine-panic",
+                        "kine-txn-wrong-key",
+                        "kine-stuck-progress",
+                        "kine-watch-filters-ignored",
+                        "kine-txn-prev-kv",
+                        "kine-delete-missing-key");
     }
 
     @Test
@@ -417,7 +426,7 @@ class RecognitionTest {
 
         assertThat(BUGS.recognizable()).isNotEmpty().allSatisfy(bug -> {
             assertThat(page).contains("## " + bug.id());
-            assertThat(bug.workaround()).matches("(run with|leave out) --.+|(read|build|revoke|close|give) .+");
+            assertThat(bug.workaround()).matches("(run with|leave out) --.+|(read|write|filter|build|revoke|close|give) .+");
             assertThat(BUGS.requireKnown(bug.id())).isEqualTo(bug.id());
         });
     }

@@ -12,16 +12,16 @@ import java.util.Map;
 /** The known bugs of the gRPC proxy and of kine. Default runs show them, so none needs a plan. */
 final class ServerBugs {
     private static final String ETCD =
-            "--system etcd --binary 3.7 --nodes 3 --workload store --faults none --time-limit 40s";
+            "--system etcd --binary 3.7 --nodes 1 --workload store --faults none --time-limit 30s";
     private static final Map<String, String> PROXIED = Map.of("proxy", "grpc");
 
-    private static final String KINE = "--system kine --workload store --faults none --time-limit 30s";
+    private static final String KINE = "--system kine --workload store --time-limit 60s";
     private static final String KINE_CONTROL =
-            "--system etcd --nodes 1 --workload store --faults none --time-limit 30s";
+            "--system etcd --binary 3.7 --nodes 1 --workload store --faults none --time-limit 30s";
     private static final String POWER =
             "--system kine --workload kubernetes --faults power --fault-interval 4s --time-limit 14s";
     private static final Requirement NEEDS_KINE =
-            Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8), and any etcd for the control run");
+            Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8), and etcd 3.7 for the control run");
 
     static final List<KnownBug> OF_PROXY = List.of(
             entry("grpc-proxy-lost-backlog", "etcd 3.7.5, grpc-proxy", "none")
