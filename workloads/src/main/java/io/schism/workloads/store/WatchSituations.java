@@ -19,7 +19,9 @@ import io.schism.workloads.store.Step.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -43,8 +45,9 @@ final class WatchSituations {
     private static final int BACKLOG = 2_200;
 
     private static final int MAX_BACKLOG = 3_000;
+    private static final int MIN_PROGRESS_ROUNDS = 80;
     private static final int MAX_PROGRESS_ROUNDS = 200;
-    private static final int MAX_PROGRESS_BURST = 16;
+    private static final int MAX_PROGRESS_BURST = 8;
     private static final int MAX_BURST = 128;
     private static final Duration SHORT_RUN = Duration.ofSeconds(8);
     private static final Duration MAX_BUDGET = Duration.ofSeconds(12);
@@ -69,7 +72,7 @@ final class WatchSituations {
     /**
      * What the script has reached.
      *
-     * @param start when it began, in nanoseconds
+     * @param start when its budget began, in nanoseconds
      * @param time when its last write completed
      * @param written the revision of its last write
      * @param writes the number of its writes, from which keys and values are derived
@@ -93,10 +96,14 @@ final class WatchSituations {
     /** Returns the final phase, which is empty unless the node has a thread for each watch and one that writes. */
     static FinalPhase phase(WorkloadOptions options, LongSupplier observedRevision) {
         return new FinalPhase() {
+            private final Set<Integer> watchers = new TreeSet<>();
             private long compacted;
 
             @Override
             public void accept(Operation operation) {
+                if (operation.ofClient() && operation.f().equals("changes")) {
+                    watchers.add(operation.process() % options.concurrency());
+                }
                 if (operation.type() == Operation.Type.INVOKE
                         && operation.f().equals("compact")
                         && StoreRequest.of(operation.f(), operation.value()) instanceof Compact compact) {
@@ -109,7 +116,7 @@ final class WatchSituations {
                 WatchSituations script = new WatchSituations(options, compacted);
                 return script.writers() < 1
                         ? Generators.nothing()
-                        : Generators.rate(options.rate(), script.begin(observedRevision.getAsLong()));
+                        : Generators.rate(options.rate(), script.closeWatches(watchers, observedRevision.getAsLong()));
             }
         };
     }
@@ -124,10 +131,21 @@ final class WatchSituations {
         return (options.concurrency() - node + options.nodes() - 1) / options.nodes() - 2;
     }
 
+    /**
+     * Ends the watches of the main phase, each by a poll that does not keep its stream. A
+     * defect that they have hit would otherwise hide all that follows.
+     */
+    private Generator closeWatches(Set<Integer> threads, long observed) {
+        List<Request> polls = threads.stream()
+                .map(thread -> new Request(thread, new Changes(Math.max(1, observed), true)))
+                .toList();
+        return polls.isEmpty() ? begin(observed) : Step.sendAll(polls, closed -> begin(observed));
+    }
+
     private Generator begin(long observed) {
         return write(new State(0, 0, 0, 0), 1, List.of(), first -> {
             State state = new State(first.time, first.time, first.written, first.writes);
-            long from = Math.max(Math.min(observed, state.written - 1), state.written - MAX_BACKLOG) + 1;
+            long from = Math.min(observed + 1, state.written);
             return follow(0, from, state.written, null, current -> {
                 Function<State, Generator> rest = next -> fill(next, current.delivered);
                 boolean progress = options.extras().contains(Feature.PROGRESS)
@@ -141,8 +159,11 @@ final class WatchSituations {
 
     /** Sends a burst, reads the newest revision, and waits until the progress of the quiet watch reaches it. */
     private Generator progress(State state, long from, int round, Function<State, Generator> then) {
-        if (round == MAX_PROGRESS_ROUNDS || state.time - state.start > budgetNanos / 2) {
-            return then.apply(state);
+        long allowed = round < MIN_PROGRESS_ROUNDS ? budgetNanos : budgetNanos / 2;
+        if (round == MAX_PROGRESS_ROUNDS || state.time - state.start > allowed) {
+            // Leave at least half of the budget for the backlog.
+            long start = Math.max(state.start, state.time - budgetNanos / 2);
+            return then.apply(new State(start, state.time, state.written, state.writes));
         }
         int size = 2 + new SplittableRandom(options.seed() + round).nextInt(MAX_PROGRESS_BURST - 1);
         return write(
