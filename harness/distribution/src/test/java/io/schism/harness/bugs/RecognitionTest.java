@@ -426,7 +426,8 @@ class RecognitionTest {
 
         assertThat(BUGS.recognizable()).isNotEmpty().allSatisfy(bug -> {
             assertThat(page).contains("## " + bug.id());
-            assertThat(bug.workaround()).matches("(run with|leave out) --.+|(read|write|filter|build|revoke|close|give) .+");
+            assertThat(bug.workaround())
+                    .matches("(run with|leave out) --.+|(read|write|filter|build|revoke|close|give) .+");
             assertThat(BUGS.requireKnown(bug.id())).isEqualTo(bug.id());
         });
     }

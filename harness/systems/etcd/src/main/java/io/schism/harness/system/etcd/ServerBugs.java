@@ -11,8 +11,7 @@ import java.util.Map;
 
 /** The known bugs of the gRPC proxy and of kine. Default runs show them, so none needs a plan. */
 final class ServerBugs {
-    private static final String ETCD =
-            "--system etcd --binary 3.7 --nodes 1 --workload store --faults none --time-limit 30s";
+    private static final String ETCD = "--system etcd --binary 3.7 --workload store --time-limit 60s";
     private static final Map<String, String> PROXIED = Map.of("proxy", "grpc");
 
     private static final String KINE = "--system kine --workload store --time-limit 60s";
