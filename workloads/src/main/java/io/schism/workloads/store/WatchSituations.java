@@ -25,6 +25,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,7 @@ final class WatchSituations {
     private static final int BACKLOG = 2_200;
 
     private static final int MAX_BACKLOG = 3_000;
+    private static final int OVERWRITES = 5;
     private static final int MIN_PROGRESS_ROUNDS = 80;
     private static final int MAX_PROGRESS_ROUNDS = 200;
     private static final int MAX_PROGRESS_BURST = 8;
@@ -143,8 +146,24 @@ final class WatchSituations {
     }
 
     private Generator begin(long observed) {
-        return write(new State(0, 0, 0, 0), 1, List.of(), first -> {
-            State state = new State(first.time, first.time, first.written, first.writes);
+        return write(
+                new State(0, 0, 0, 0),
+                1,
+                List.of(),
+                first -> overwrite(budgetNanos > 0 ? OVERWRITES : 1, () -> start(first, observed)));
+    }
+
+    /** Sends bursts that all overwrite the first key. On a slow machine, the main phase has few such races. */
+    private Generator overwrite(int rounds, Supplier<Generator> then) {
+        List<Request> puts = IntStream.range(0, Math.min(MAX_PROGRESS_BURST, writers()))
+                .mapToObj(i -> new Request(thread(2 + i), new Put(BURST_PREFIX + 0, "o" + rounds + "." + i)))
+                .toList();
+        return Step.sendAll(puts, results -> rounds > 1 ? overwrite(rounds - 1, then) : then.get());
+    }
+
+    private Generator start(State first, long observed) {
+        return write(first, 1, List.of(), last -> {
+            State state = new State(last.time, last.time, last.written, last.writes);
             long from = Math.min(observed + 1, state.written);
             return follow(0, from, state.written, null, current -> {
                 Function<State, Generator> rest = next -> fill(next, current.delivered);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the {@link WatchSituations} against an append-only store with a seeded bug, and checks the history. */
+/** Runs the {@link WatchSituations} against a simple store with a seeded bug, and checks the history. */
 class FinalSituationsTest {
     private static final int BATCH = 1_000;
     private static final long CALL_NANOS = 2_000_000;
@@ -45,6 +45,7 @@ class FinalSituationsTest {
     }
 
     private final List<Entry> log = new ArrayList<>();
+    private final Map<String, Long> versions = new HashMap<>();
     private final List<Operation> history = new ArrayList<>();
 
     /** For each process whose watch has jumped, the revision at which it goes on. */
@@ -67,7 +68,7 @@ class FinalSituationsTest {
     @Test
     void addsLittleToAShortRun() {
         assertThat(run(Bug.NONE, 8).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(history).hasSizeLessThan(60);
+        assertThat(history).hasSizeLessThan(80);
     }
 
     private CheckResult run(Bug bug, int seconds) {
@@ -101,7 +102,9 @@ class FinalSituationsTest {
     private Object serve(Bug bug, int process, StoreRequest request) {
         long revision = log.size();
         if (request instanceof Put put) {
-            log.add(new Entry(put.key(), revision + 1, put.value(), 1, revision + 1, 0));
+            long version = versions.merge(put.key(), 1L, Long::sum);
+            // Only the first key is ever overwritten.
+            log.add(new Entry(put.key(), revision + 1, put.value(), version, version > 1 ? 1 : revision + 1, 0));
             return new PutResult(revision + 1, null).json();
         }
         if (!(request instanceof Changes watch)) {
