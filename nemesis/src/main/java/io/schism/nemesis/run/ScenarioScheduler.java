@@ -92,6 +92,14 @@ public final class ScenarioScheduler {
         Set<Coverage> missing();
 
         /**
+         * Returns whether {@link #missing} contains the installation of a snapshot. Called just before the last scenario
+         * of a run, which has no time to spare, so an implementation should avoid counting the other conditions.
+         */
+        default boolean lacksSnapshot() {
+            return missing().contains(Coverage.SNAPSHOT_INSTALLED);
+        }
+
+        /**
          * Returns whether a node has responded while its data could have been stale, at or after the given time since
          * the start of the run.
          */
@@ -198,10 +206,7 @@ public final class ScenarioScheduler {
         }
         while (!round.isEmpty()) {
             FaultScenario scenario = round.remove();
-            boolean needsSnapshot = scenario.stopsAll()
-                    && cutsLinks
-                    && rounds < COUNTED_ROUNDS
-                    && feedback.missing().contains(Coverage.SNAPSHOT_INSTALLED);
+            boolean needsSnapshot = scenario.stopsAll() && cutsLinks && feedback.lacksSnapshot();
             Duration now = clock.get();
             Plan plan = needsSnapshot ? leavingNodeBehind(scenario, now) : plan(scenario, now, List.of());
             boolean stopsTwice = scenario.stopsAll() && scenario == last && supported.size() > 1;

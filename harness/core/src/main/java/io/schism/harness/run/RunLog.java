@@ -368,6 +368,11 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         return coverage.uncovered();
     }
 
+    @Override
+    public boolean lacksSnapshot() {
+        return Long.valueOf(0).equals(installedSnapshots());
+    }
+
     /** Returns the live count of snapshots. The run directory has it only after the run, too late to steer by. */
     private @Nullable Long installedSnapshots() {
         RoleWatch watch = roles;
