@@ -19,6 +19,11 @@ final class LeaseRequests {
 
     private LeaseRequests() {}
 
+    /** Returns one of the keys that are attached to these leases. Those from 1 to 8 are written most often. */
+    static String key(int number) {
+        return "lease" + number;
+    }
+
     /**
      * Returns a client's next lease request. Depending on its ID, a lease is kept alive, left to expire, or revoked
      * early. Each lease has keys attached.
@@ -49,7 +54,7 @@ final class LeaseRequests {
         for (int key = first + (random.nextInt(8) == 0 ? ScaleParameters.logUniform(100, random) : 1);
                 key > first;
                 key--) {
-            puts.add(new Put("lease" + key, "v" + after.values++, lease, false));
+            puts.add(new Put(key(key), "v" + after.values++, lease, false));
         }
         return puts.size() == 1 ? puts.get(0) : new Txn(List.of(), puts);
     }

@@ -176,20 +176,12 @@ final class RandomRequests {
     private Put partialPut(int key) {
         return random.nextInt(3) == 0
                 ? new Put(KnownState.key(KnownState.KEYS - 1), "", lease(), random.nextBoolean(), Keep.VALUE)
-                : new Put(KnownState.key(leasedKey(key)), value(), 0, random.nextBoolean(), Keep.LEASE);
+                : new Put(leasedKey(key), value(), 0, random.nextBoolean(), Keep.LEASE);
     }
 
-    /** Returns a random key that was last seen with a lease, or the fallback if there is none. */
-    private int leasedKey(int fallback) {
-        int first = random.nextInt(KnownState.KEYS);
-        for (int i = 0; i < KnownState.KEYS; i++) {
-            int key = (first + i) % KnownState.KEYS;
-            Entry entry = known.latest[key];
-            if (entry != null && entry.lease() > 0) {
-                return key;
-            }
-        }
-        return fallback;
+    /** Returns the shared key, which seldom has a lease, or more often a key that always has one. */
+    private String leasedKey(int key) {
+        return random.nextInt(4) == 0 ? KnownState.key(key) : LeaseRequests.key(1 + random.nextInt(8));
     }
 
     private int key() {
@@ -329,24 +321,18 @@ final class RandomRequests {
 
     /** Returns a comparison on the key, or occasionally on a small range that starts at it. */
     private Comparison comparison(int key) {
-        Comparison one = has(Feature.LEASE_COMPARISONS) && random.nextInt(6) == 0
-                ? leaseComparison(leasedKey(key))
-                : likelyComparison(key);
+        if (has(Feature.LEASE_COMPARISONS) && random.nextInt(8) == 0) {
+            return new Comparison(leasedKey(key), Column.LEASE, Operator.values()[random.nextInt(4)], lease());
+        }
+        Comparison one = likelyComparison(key);
         return has(Feature.RANGE_COMPARISONS) && random.nextInt(8) == 0
                 ? new Comparison(
                         one.key(),
                         one.column(),
                         Operator.values()[random.nextInt(4)],
                         one.operand(),
-                        smallRange(KnownState.number(one.key())).end())
+                        smallRange(key).end())
                 : one;
-    }
-
-    /** Returns a comparison of the key's lease with the one that it last had, or with another. */
-    private Comparison leaseComparison(int key) {
-        Entry entry = known.latest[key];
-        long lease = entry == null || random.nextBoolean() ? lease() : Math.max(0, entry.lease());
-        return new Comparison(KnownState.key(key), Column.LEASE, Operator.values()[random.nextInt(4)], lease);
     }
 
     /** Returns a comparison that usually succeeds, based on the key's last known entry. */

@@ -326,7 +326,9 @@ final class StoreGenerator implements Generator {
         if (options.extras().contains(Feature.COMPACTION)
                 && time / COMPACTION_PERIOD_NANOS % 2 == 0
                 && random.nextInt(6) == 0) {
-            return new RandomRequests(after, random, options, sizes).compact();
+            Compact compact = new RandomRequests(after, random, options, sizes).compact();
+            after.compacted = Math.max(after.compacted, compact.at());
+            return compact;
         }
         boolean all = after.compacted > 0 && random.nextBoolean();
         return new Changes(
@@ -421,8 +423,6 @@ final class StoreGenerator implements Generator {
             after.clients[client] = state.holding(null);
         } else if (request instanceof Revoke revoke && revoke.lease() == state.lease()) {
             after.clients[client] = state.withLease(0, time);
-        } else if (request instanceof Compact compact) {
-            after.compacted = Math.max(after.compacted, compact.at());
         }
         onCompletion(after, client, request, Operation.Type.OK);
     }
