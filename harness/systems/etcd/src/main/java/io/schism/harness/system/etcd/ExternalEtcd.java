@@ -88,17 +88,17 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
     /** Implements {@link io.schism.harness.system.Attachable#attach}, given the environment variables. */
     static ExternalEtcd attach(
             SystemOptions options, List<Endpoint> endpoints, double rate, Map<String, String> variables) {
-        if (!WORKLOADS.contains(options.workload())) {
-            throw new IllegalArgumentException("--workload " + options.workload()
-                    + " cannot be used with --endpoints: it needs a cluster of its own; choose one of "
-                    + String.join(", ", WORKLOADS));
-        }
         Settings settings = EtcdSettings.of(options.settings());
         for (String name : options.settings().keySet()) {
             if (!name.equals(EtcdSettings.READ.name()) && !name.equals(EtcdSettings.PREFIX.name())) {
                 throw new IllegalArgumentException("--set " + name
                         + " cannot be used with --endpoints: only read and prefix apply to a running cluster; omit it");
             }
+        }
+        if (!WORKLOADS.contains(options.workload())) {
+            throw new IllegalArgumentException("--workload " + options.workload()
+                    + " cannot be used with --endpoints: it needs a cluster of its own; choose one of "
+                    + String.join(", ", WORKLOADS));
         }
         return new ExternalEtcd(options, settings, endpoints, rate, variables);
     }

@@ -118,7 +118,11 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
     /** Makes client partitions opt-in, because Maelstrom only partitions nodes from each other. */
     @Override
     public Set<String> optInFaults() {
-        return Set.of("partition:client-node", "partition:leader-clients");
+        return Set.of(
+                "partition:client-node",
+                "partition:leader-clients",
+                "partition:client-node-drop-inbound",
+                "partition:client-node-drop-outbound");
     }
 
     /** Returns Maelstrom's client timeout: 5 s (1 s for {@code lin-kv}), or ten times the mean latency if longer. */
