@@ -39,7 +39,7 @@ final class JetcdBugs {
                     .breaks("a keep-alive renews its lease or tells its observer", """
                             An application replaces a keep-alive that has ended, and then closes the old one. That \
                             removes the new one, which stops without any call to its observer""")
-                    .reproduced(1, 5, 88));
+                    .reproduced(2, 5, 88));
 
     private JetcdBugs() {}
 
