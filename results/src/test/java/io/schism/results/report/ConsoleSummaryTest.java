@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.stats.Statistics;
@@ -45,6 +46,24 @@ class ConsoleSummaryTest {
                 .contains("        element 3 was lost", "        also unknown, nemesis: kill n1 was not verified")
                 .noneMatch(line -> line.contains("also invalid"))
                 .noneMatch(line -> line.contains("9 operations"));
+    }
+
+    @Test
+    void listsAnomaliesOnlyIfACheckerFoundSeveralKinds() {
+        assertThat(summaryOf("lost", "lost")).doesNotContain("found");
+        assertThat(summaryOf("lost", "lost", "stale").lines()).contains("found   lost × 2, stale × 1");
+    }
+
+    private static String summaryOf(String... anomalies) {
+        ViolationCollector findings = new ViolationCollector("checker");
+        for (String anomaly : anomalies) {
+            findings.add(anomaly, "message", List.of(), Map.of());
+        }
+        CheckResult result = CheckResult.compose("run", List.of(findings.result(Map.of(), null, "")));
+        return ConsoleSummary.of(
+                new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of()),
+                "r",
+                false);
     }
 
     @Test

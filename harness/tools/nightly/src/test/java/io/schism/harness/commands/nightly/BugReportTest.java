@@ -2,13 +2,23 @@ package io.schism.harness.commands.nightly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.CheckResult;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.bugs.KnownBug.Measured;
+import io.schism.harness.bugs.Signature;
+import io.schism.results.Failure;
+import io.schism.results.RunInfo;
+import io.schism.results.store.RunDirectory;
+import io.schism.results.store.RunStore;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,6 +77,25 @@ class BugReportTest {
                 .contains("3.0");
         assertThat(report(Expected.REPRODUCED, "0 0", 0).secondsToFirstViolation())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"name, true", "'', true", "other, false"})
+    void doesNotCountARunThatShowsOnlyOtherKnownBugs(String attributed, boolean shown, @TempDir Path runs) {
+        RunDirectory run = RunStore.at(runs)
+                .create(new RunInfo(
+                        "w", "s", "local", List.of("n1"), 1, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of()));
+        run.writeVerdict(
+                CheckResult.invalid("run", "reason", Map.of(), List.of()),
+                List.of(),
+                null,
+                List.of(new Failure("checker", "anomaly", attributed, 1, "message")));
+        KnownBug bug = KnownBug.entry("name", "software", "fault")
+                .recognizedBy(Signature.of(violation -> true, Map.of()))
+                .reproduced(1, 1, 1);
+
+        assertThat(new BugReport.Trial(1, "reason", run.path().toString(), 1, OptionalLong.empty()).shows(bug))
+                .isEqualTo(shown);
     }
 
     /** Returns a report in which the first attempt takes 10 s, the next 20 s, and so on. */
