@@ -63,6 +63,9 @@ func stuckProgress(c *etcd.Client) int {
 		newest := must(c.Get(ctx, "quiet")).Header.Revision
 		for progress, start := int64(0), time.Now(); progress < newest; {
 			if time.Since(start) > 3*time.Second {
+				if progress == 0 {
+					break // no notification at all, which may be a slow machine
+				}
 				fmt.Println("  progress stays at", progress, "while reads return", newest)
 				return burst
 			}

@@ -2,9 +2,10 @@ package io.schism.results.cluster;
 
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.Coverage;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Counts the {@link Coverage} conditions of watch polls that wait for a revision. Not thread-safe. */
@@ -14,8 +15,8 @@ final class WatchCounter {
 
     private final Map<Coverage, Long> counts = new EnumMap<>(Coverage.class);
 
-    /** The revision from which each process would continue its watch. */
-    private final Map<Integer, Long> continuations = new HashMap<>();
+    /** The revisions from which the watches so far would continue. */
+    private final List<Long> continuations = new ArrayList<>();
 
     /** Returns the counts. A condition is absent until the workload has sent a poll that can cover it. */
     Map<Coverage, Long> counts() {
@@ -38,7 +39,10 @@ final class WatchCounter {
             counts.merge(Coverage.QUIET_PROGRESS, reached >= until ? 1L : 0L, Long::sum);
             return;
         }
-        boolean started = reached >= from && !from.equals(continuations.put(invocation.process(), reached + 1));
+        boolean started = reached >= from && !continuations.remove(from);
+        if (reached >= from && reached < until) {
+            continuations.add(reached + 1);
+        }
         counts.merge(Coverage.LAGGING_WATCH, started && until - from >= FAR_BEHIND ? 1L : 0L, Long::sum);
     }
 }

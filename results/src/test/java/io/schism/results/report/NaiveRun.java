@@ -265,6 +265,7 @@ final class NaiveRun {
                 "write-without-quorum",
                 count(op -> op.is("write", ".*") && op.start() >= time(power) && op.start() <= healed(power)));
         counts.put("indeterminate-write", count("write", "info"));
+        counts.put("lagging-watch", 0L); // the run has fewer than 1,000 revisions
         counts.put("compaction", count(op -> op.f().equals("compact") && op.is(".*", "ok")));
         for (String family : List.of("clock", "disk", "packet")) {
             counts.put(family + "-fault", (long) begun(family).size());

@@ -31,7 +31,7 @@ final class ServerBugs {
                     .recognizedBy(Signature.of(ServerSymptom.SKIPPED_BACKLOG, PROXIED))
                     .reproduction(ETCD + " --set proxy=grpc")
                     .control(ETCD)
-                    .reproduced(1, 4, 120),
+                    .reproduced(4, 4, 130),
             entry("grpc-proxy-stuck-watch", "etcd 3.7.5, grpc-proxy", "none")
                     .breaks("a watch delivers every event or ends with a true error", """
                             A current watch falls silent for good, or is cancelled as compacted although its revision is \
@@ -39,7 +39,7 @@ final class ServerBugs {
                     .recognizedBy(Signature.of(ServerSymptom.SHARED_CANCELLATION, PROXIED))
                     .reproduction(ETCD + " --set proxy=grpc")
                     .control(ETCD)
-                    .reproduced(5, 5, 100));
+                    .reproduced(4, 8, 101));
 
     /** The bugs of kine, in the order in which a violation is compared with them. */
     static final List<KnownBug> OF_KINE = List.of(
@@ -51,23 +51,23 @@ final class ServerBugs {
                     .recognizedBy(Signature.of(ServerSymptom.ROLLBACK, Map.of("synchronous", "normal")))
                     .reproduction(POWER)
                     .control(POWER + " --set synchronous=full")
-                    .reproduced(1, 1, 20),
+                    .reproduced(1, 1, 77),
             kine("kine-lost-put", ServerSymptom.DROPPED_PUT, "an acknowledged put is written", """
                     Put reads the key and then updates it if it is unchanged, but does not check the result. A put that \
                     races with another write is acknowledged and never written""")
-                    .reproduced(3, 5, 95),
+                    .reproduced(4, 5, 100),
             kine(
                             "kine-unguarded-delete",
                             ServerSymptom.UNGUARDED_DELETE,
                             "a transaction without comparisons succeeds",
                             "A transaction that reads and deletes a key returns one response for its two steps, and can fail without deleting the key")
-                    .reproduced(2, 5, 94),
+                    .reproduced(2, 5, 117),
             kine(
                             "kine-panic",
                             ServerSymptom.NIL_POINTER,
                             "the server stays up",
                             "The server exits with a nil pointer dereference")
-                    .reproduced(1, 7, 86),
+                    .reproduced(1, 12, 86),
             kine(
                             "kine-txn-wrong-key",
                             ServerSymptom.TXN_ON_ONE_KEY,
@@ -75,7 +75,7 @@ final class ServerBugs {
                             """
                     Transactions are recognized by their outline and executed on a single key. If the comparison and a \
                     step name different keys, the wrong key is compared, written or read""")
-                    .reproduced(5, 5, 95),
+                    .reproduced(3, 5, 94),
             kine(
                             "kine-stuck-progress",
                             ServerSymptom.OLD_CURRENT_REVISION,
@@ -83,17 +83,17 @@ final class ServerBugs {
                             """
                     Concurrent writes can leave the cached current revision behind until the next write. Progress \
                     notifications, compactions and failed creates then report an old revision""")
-                    .reproduced(2, 5, 95),
+                    .reproduced(5, 5, 106),
             kine(
                             "kine-watch-filters-ignored",
                             ServerSymptom.IGNORED_FILTER,
                             "a watch delivers only the requested events",
                             "A watch with the NOPUT or NODELETE filter is accepted, and delivers both types of events")
-                    .reproduced(4, 5, 94),
+                    .reproduced(5, 5, 106),
             kine("kine-txn-prev-kv", ServerSymptom.TXN_PREV_KV, "a write returns prev_kv if asked to", """
                     A guarded update ignores prev_kv, and a guarded delete that asks for it returns the revision of a \
                     later read instead of its own""")
-                    .reproduced(3, 5, 96),
+                    .reproduced(3, 10, 96),
             kine(
                             "kine-delete-missing-key",
                             ServerSymptom.DELETE_OF_MISSING_KEY,
@@ -101,7 +101,7 @@ final class ServerBugs {
                             """
                     A delete that is guarded by mod_revision = 0 fails for a deleted key. A \
                     guarded delete of a key that never existed succeeds and reports one deletion""")
-                    .reproduced(1, 5, 96));
+                    .reproduced(1, 5, 94));
 
     private ServerBugs() {}
 
