@@ -19,7 +19,7 @@ enum JetcdSymptom implements Symptom {
     BACKLOG_SKIPPED("close a watch in onError, and start a new one after the last revision it delivered"),
     /** A watch without a start revision resumes at the revision of its confirmation, instead of after it. */
     RESUMED_TOO_EARLY("give every watch a start revision"),
-    /** Closing a keep-alive that has ended removes its successor. */
+    /** A keep-alive stops without notifying its observer. */
     SUCCESSOR_REMOVED("close the old keep-alive before starting a new one for the same lease");
 
     /** How long after a fault a member may still clean up, in nanoseconds. etcd's request timeout is 7 s. */
