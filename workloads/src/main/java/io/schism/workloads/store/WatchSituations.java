@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the watches of one node into situations that arise only while no other client writes, because the next write
- * would hide a defect. They therefore belong to the final phase:
+ * would hide a defect. They therefore belong to the final phase, and include:
  *
  * <ol>
  *   <li>After each of many bursts of writes, the progress of a watch on a quiet prefix must reach the newest revision.
@@ -135,8 +135,8 @@ final class WatchSituations {
     }
 
     /**
-     * Ends the watches of the main phase, each by a poll that does not keep its stream. A
-     * defect that they have hit would otherwise hide all that follows.
+     * Ends the watches of the main phase, each by a poll that does not keep its stream. A defect that they have hit
+     * would otherwise hide all that follows.
      */
     private Generator closeWatches(Set<Integer> threads, long observed) {
         List<Request> polls = threads.stream()
