@@ -2,7 +2,8 @@
 # etcd grpc-proxy: a watch that is 1,500 revisions behind gets 1,000 of them and then the present, without an error, if
 # another client watches the same keys. The controls watch the member directly, and start only 900 revisions behind.
 #
-# etcd 3.7.5. See docs/found/grpc-proxy-lost-backlog.md. Requires Go 1.26 and access to its module proxy.
+# etcd 3.7.5. Observed: 500 events missed through the proxy, and 0 in both controls.
+# See docs/found/grpc-proxy-lost-backlog.md. Requires Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.5
 work=$(mktemp -d)

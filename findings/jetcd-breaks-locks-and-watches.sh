@@ -3,6 +3,11 @@
 # events or delivers an old one.
 #
 # jetcd 0.8.7, etcd 3.7.5. Each case runs on a new three-member cluster, followed by a control that lacks one condition.
+# Observed:
+#   two-holders: B holds the lock; its key exists: false; C holds it too: true
+#   orphaned-key: lock() failed with ... etcdserver: request timed out ...; keys of the lock: 1
+#   backlog: expected revisions [2, 3, 4, 5], delivered [4, 5]
+#   early: expected revisions [], delivered [2]
 # The reports are in docs/found/jetcd-*.md.
 #
 #   jetcd-breaks-locks-and-watches.sh [two-holders] [orphaned-key] [backlog] [early]
