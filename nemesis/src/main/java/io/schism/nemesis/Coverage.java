@@ -128,8 +128,8 @@ public enum Coverage {
     }
 
     /**
-     * Returns whether a run should provoke this condition more. A condition that takes a fault must occur once. One that
-     * depends on a race between requests must keep occurring, because few races expose a bug.
+     * Returns whether a run should provoke this condition more. A condition that takes a fault must occur once. One
+     * that depends on a race between requests must keep occurring, because few races expose a bug.
      *
      * @param count how often it has occurred
      * @param elapsed the time since the start of the run

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class ApplicationCheck<S> implements IncrementalCheck {
     /**
-     * The most time that one {@code listen} accounts for. Deadlines count only such time, so that they cannot pass while
-     * the client's process, and with it the library, does not run.
+     * The most time that one {@code listen} accounts for. Deadlines count only such time, so that they cannot pass
+     * while the client's process, and with it the library, does not run.
      */
     private static final long MAX_INTERVAL = TimeUnit.MILLISECONDS.toNanos(500);
 

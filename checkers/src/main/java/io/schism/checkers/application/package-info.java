@@ -16,8 +16,8 @@
  *   <li>{@code unsubscribe} returns the last notifications of the subscription {@code id}, and ends it.
  *   <li>{@code inspect} atomically proves that {@code lease} exists and returns the {@code entries} of the lock
  *       {@code name}, if given. It fails with the error kind {@code not-found} if the lease has ended.
- *   <li>{@code proclaim} and {@code get-leader} write and read the value of an election's leader, whose {@code lease} they
- *       name.
+ *   <li>{@code proclaim} and {@code get-leader} write and read the value of an election's leader, whose {@code lease}
+ *       they name.
  * </ul>
  */
 @NullMarked

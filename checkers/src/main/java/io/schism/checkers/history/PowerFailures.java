@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a store that goes back to an earlier revision after a power failure, and so gives one revision to two changes.
- * Everything that clients see afterwards contradicts the past, so checkers report this first. Not thread-safe.
+ * Detects a store that goes back to an earlier revision after a power failure, and so gives one revision to two
+ * changes. Everything that clients see afterwards contradicts the past, so checkers report this first. Not thread-safe.
  */
 public final class PowerFailures {
     /** The title of the violation. */
@@ -43,8 +43,8 @@ public final class PowerFailures {
     }
 
     /**
-     * Checks an acknowledged write. Returns the response that preceded the last power failure if this is the first write
-     * after it that got no later revision.
+     * Checks an acknowledged write. Returns the response that preceded the last power failure if this is the first
+     * write after it that got no later revision.
      */
     public Optional<Observed> reusedBy(Operation invocation, long revision) {
         Observed before = beforeFailure;

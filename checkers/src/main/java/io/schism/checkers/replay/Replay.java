@@ -65,8 +65,8 @@ public final class Replay implements IncrementalChecker {
     public static final String NOTIFIED = "notified";
 
     /**
-     * The name of a field in the value of an {@code info} completion: a clause that says why the store's response cannot
-     * belong to the request. That is a violation, and the request's effect is unknown.
+     * The name of a field in the value of an {@code info} completion: a clause that says why the store's response
+     * cannot belong to the request. That is a violation, and the request's effect is unknown.
      */
     public static final String MISSHAPEN = "misshapen";
 

@@ -35,7 +35,9 @@ public final class Statistics implements IncrementalChecker {
     private static final String UNSUPPORTED = "unsupported";
     private static final int MAX_UNSUPPORTED_KINDS = 20;
 
-    /** Returns a note that lists the requests that the server of a run does not implement, or empty if there are none. */
+    /**
+     * Returns a note that lists the requests that the server of a run does not implement, or empty if there are none.
+     */
     public static Optional<String> untested(CheckResult run) {
         return run.parts().stream()
                 .filter(part -> part.checker().equals(NAME))

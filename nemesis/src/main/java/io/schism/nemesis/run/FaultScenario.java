@@ -128,8 +128,8 @@ public enum FaultScenario {
             Step.resetClients(3600, "all")),
 
     /**
-     * Pauses a follower briefly and resets its clients, several times. The clients retry elsewhere, and the follower then
-     * resumes with requests that its clients have given up on.
+     * Pauses a follower briefly and resets its clients, several times. The clients retry elsewhere, and the follower
+     * then resumes with requests that its clients have given up on.
      */
     STALLED_SERVER(Coverage.RESET_AT_PAUSED_NODE, Step.stalls(6, 2100)),
 

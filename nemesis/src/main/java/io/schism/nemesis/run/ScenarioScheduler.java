@@ -92,8 +92,9 @@ public final class ScenarioScheduler {
         Set<Coverage> missing();
 
         /**
-         * Returns whether {@link #missing} contains the installation of a snapshot. Called just before the last scenario
-         * of a run, which has no time to spare, so an implementation should avoid counting the other conditions.
+         * Returns whether {@link #missing} contains the installation of a snapshot. Called just before the last
+         * scenario of a run, which has no time to spare, so an implementation should avoid counting the other
+         * conditions.
          */
         default boolean lacksSnapshot() {
             return missing().contains(Coverage.SNAPSHOT_INSTALLED);

@@ -110,7 +110,10 @@ public final class CoverageCheck implements IncrementalCheck {
         return CoverageChecker.result(counts());
     }
 
-    /** Returns the coverage conditions that the run can detect but that are still {@linkplain Coverage#isLacking lacking}. */
+    /**
+     * Returns the coverage conditions that the run can detect but that are still {@linkplain Coverage#isLacking
+     * lacking}.
+     */
     public synchronized Set<Coverage> uncovered() {
         return lacking(counts());
     }

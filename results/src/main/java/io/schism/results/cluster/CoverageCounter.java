@@ -165,7 +165,8 @@ final class CoverageCounter {
 
     /**
      * Returns how often each condition occurred, given the tally of all calls. The count is null if this run lacks the
-     * data to detect the condition. Conditions that need leases, watches or listeners are omitted if the workload used none.
+     * data to detect the condition. Conditions that need leases, watches or listeners are omitted if the workload used
+     * none.
      */
     Map<Coverage, @Nullable Long> counts(Tally tally) {
         boolean leaders = !events.roles().isEmpty();

@@ -18,8 +18,8 @@ import java.util.Optional;
  */
 public interface ClientLibrary {
     /**
-     * Executes a put, a delete or get of a key or range, a transaction of those, a compaction, a grant, a revocation, or
-     * the acquisition or release of a lock or leadership. A put is applied at most once. If the library reports that
+     * Executes a put, a delete or get of a key or range, a transaction of those, a compaction, a grant, a revocation,
+     * or the acquisition or release of a lock or leadership. A put is applied at most once. If the library reports that
      * an acquisition failed, it must either remove the key or end the keep-alive of the lease.
      */
     StoreResponse execute(StoreRequest request, Duration limit);

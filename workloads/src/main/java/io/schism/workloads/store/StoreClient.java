@@ -122,7 +122,9 @@ final class StoreClient implements Client {
         return open;
     }
 
-    /** Returns whether a request resumes the open stream. A watch that waits for a revision may go on to a later one. */
+    /**
+     * Returns whether a request resumes the open stream. A watch that waits for a revision may go on to a later one.
+     */
     private boolean continues(Changes request) {
         Changes open = next;
         return request.equals(open)

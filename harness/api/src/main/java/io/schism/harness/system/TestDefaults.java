@@ -34,8 +34,8 @@ public interface TestDefaults {
     }
 
     /**
-     * Returns the default of {@code --workload} under the given {@code --set} values. If empty, as by default, it is the
-     * first of the {@link SystemWorkloads#workloads}.
+     * Returns the default of {@code --workload} under the given {@code --set} values. If empty, as by default, it is
+     * the first of the {@link SystemWorkloads#workloads}.
      */
     default Optional<String> defaultWorkload(Map<String, String> settings) {
         return Optional.empty();

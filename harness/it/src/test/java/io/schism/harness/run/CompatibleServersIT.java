@@ -48,7 +48,9 @@ class CompatibleServersIT {
                 .toList();
     }
 
-    /** The proxy may show its bugs in any run of {@code store}, so the verdict comes from a workload without watches. */
+    /**
+     * The proxy may show its bugs in any run of {@code store}, so the verdict comes from a workload without watches.
+     */
     @Test
     void clientsReachEtcdThroughTheProxy() {
         RunOutcome outcome = WholeRun.of(proxy(2).workload("register"));

@@ -96,8 +96,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Sets the source of the coverage conditions that generators see as {@linkplain Context#lacks lacking}. It is polled
-     * under the engine's lock and must not block. Call before {@link #run}.
+     * Sets the source of the coverage conditions that generators see as {@linkplain Context#lacks lacking}. It is
+     * polled under the engine's lock and must not block. Call before {@link #run}.
      */
     public void steerBy(Supplier<Set<String>> conditions) {
         lacking = conditions;

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A local program that runs beside the nodes, such as a proxy. If it exits, it is restarted after a second, as a service
- * manager would do. The process and its directory are removed when the harness exits, even if the harness is killed.
- * Thread-safe.
+ * A local program that runs beside the nodes, such as a proxy. If it exits, it is restarted after a second, as a
+ * service manager would do. The process and its directory are removed when the harness exits, even if the harness is
+ * killed. Thread-safe.
  */
 public final class RestartingProcess implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -26,8 +26,8 @@ public final class RestartingProcess implements AutoCloseable {
     private static final int MAX_EXITS = 3;
 
     /**
-     * The shell script that restarts the program whenever it exits, until stdin closes. The shell leads a process group,
-     * so the last line kills the shell, the restart loop and the program.
+     * The shell script that restarts the program whenever it exits, until stdin closes. The shell leads a process
+     * group, so the last line kills the shell, the restart loop and the program.
      */
     private static final String SCRIPT = """
             dir=$1 log=$2

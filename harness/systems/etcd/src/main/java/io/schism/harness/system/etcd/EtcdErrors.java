@@ -51,8 +51,8 @@ final class EtcdErrors {
     }
 
     /**
-     * Restores the status code of an error that arrived as {@code UNKNOWN}. The gRPC proxy drops the code of every error
-     * (etcd #13409), and kine has none for the calls that it lacks.
+     * Restores the status code of an error that arrived as {@code UNKNOWN}. The gRPC proxy drops the code of every
+     * error (etcd #13409), and kine has none for the calls that it lacks.
      */
     private static Status.Code codeOf(String text) {
         if (text.startsWith("etcdserver: request timed out")) {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Lists and builds etcd 3.5 and later, and kine, from their Go modules. Go honors the user's {@code GOPROXY} and verifies the modules
- * against its checksum database. Immutable.
+ * Lists and builds etcd 3.5 and later, and kine, from their Go modules. Go honors the user's {@code GOPROXY} and
+ * verifies the modules against its checksum database. Immutable.
  */
 final class GoModules {
     private static final String SERVER = "go.etcd.io/etcd/server/v3";

@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts a local node whose Go program has panicked, as a service manager would, and reports the panic as a violation.
- * Otherwise one crash would hide everything that the rest of the run can find. Thread-safe.
+ * Restarts a local node whose Go program has panicked, as a service manager would, and reports the panic as a
+ * violation. Otherwise one crash would hide everything that the rest of the run can find. Thread-safe.
  */
 final class PanicRestarts {
     static final String ANOMALY = "server-panicked";
@@ -49,7 +49,9 @@ final class PanicRestarts {
 
     private record Panic(Node node, String line) {}
 
-    /** Starts to watch for panics. One before the cluster is ready is a failure to start, and is left to the harness. */
+    /**
+     * Starts to watch for panics. One before the cluster is ready is a failure to start, and is left to the harness.
+     */
     void enable(ProcessControl control) {
         processes = control;
     }

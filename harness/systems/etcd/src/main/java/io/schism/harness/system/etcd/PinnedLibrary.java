@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Schism's own client as a {@link ClientLibrary}: the control for a library under test. It talks to one member and never
- * repeats a request. When an acquisition fails, it cannot know whether a key exists or will exist, so it gives the
- * lease up and tells the application.
+ * Schism's own client as a {@link ClientLibrary}: the control for a library under test. It talks to one member and
+ * never repeats a request. When an acquisition fails, it cannot know whether a key exists or will exist, so it gives
+ * the lease up and tells the application.
  */
 final class PinnedLibrary implements ClientLibrary, AutoCloseable {
     private static final Duration RENEWAL_LIMIT = Duration.ofSeconds(1);

@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a new server look like the empty etcd that the {@code store} workload expects, in the three ways in which it may
- * differ without being wrong. Everything else passes unchanged. Immutable.
+ * Makes a new server look like the empty etcd that the {@code store} workload expects, in the three ways in which it
+ * may differ without being wrong. Everything else passes unchanged. Immutable.
  *
  * @param ownKeys the keys that existed before the run, such as kine's {@code /registry/health}; clients do not see them
  * @param reportsVersions false if the version of every key is 0; clients then see {@link Entry#UNKNOWN_VERSION}

@@ -126,7 +126,9 @@ record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
             return exit == ExitCode.INVALID.number();
         }
 
-        /** Returns whether the run is invalid, unless the violations that it explains all belong to other known bugs. */
+        /**
+         * Returns whether the run is invalid, unless the violations that it explains all belong to other known bugs.
+         */
         boolean shows(KnownBug bug) {
             if (!isInvalid() || directory.isEmpty() || bug.signature() == null) {
                 return isInvalid();
