@@ -42,7 +42,7 @@ public final class KeepAlives implements IncrementalChecker {
 
     public static final String UNANNOUNCED_EXPIRY = "unannounced-expiry";
 
-    /** The evidence detail that says whether an earlier, ended keep-alive of the lease was closed after it began. */
+    /** An evidence detail by which a known bug is recognized. */
     public static final String CLOSED_PREDECESSOR = "closedPredecessor";
 
     private static final String NAME = "keep-alives";
