@@ -118,6 +118,7 @@ public enum ErrorKind {
             case "too-many-requests" -> TOO_MANY_REQUESTS;
             case "refused" -> PERMISSION_DENIED;
             case "invalid-request" -> INVALID_REQUEST;
+            case "unsupported" -> UNSUPPORTED;
             case "not-found", "error 20" -> NOT_FOUND;
             case "compacted" -> COMPACTED;
             case "not asked" -> SKIPPED;
