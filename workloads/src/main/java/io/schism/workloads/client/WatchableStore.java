@@ -21,6 +21,11 @@ public interface WatchableStore extends RevisionedStore {
          */
         Optional<WatchResponse> next(Duration timeout);
 
+        /** Returns the time on the clock that timeouts refer to, in nanoseconds. A simulated store has its own. */
+        default long nanoTime() {
+            return System.nanoTime();
+        }
+
         @Override
         void close();
     }

@@ -76,14 +76,14 @@ final class StoreClient implements Client {
         long notified = 0;
         try {
             WatchStream open = open(request);
-            long deadline = System.nanoTime() + COLLECT_WINDOW_NANOS;
+            long deadline = open.nanoTime() + COLLECT_WINDOW_NANOS;
             Optional<WatchResponse> response = open.next(FIRST_EVENT_TIMEOUT);
             while (response.isPresent()) {
                 changes.addAll(response.get().changes());
                 previous.addAll(response.get().previous());
                 revision = Math.max(revision, response.get().revision());
                 notified = response.get().changes().isEmpty() ? response.get().revision() : 0;
-                long remainingNanos = deadline - System.nanoTime();
+                long remainingNanos = deadline - open.nanoTime();
                 if (remainingNanos <= 0 || changes.size() >= MAX_EVENTS) {
                     break;
                 }

@@ -184,7 +184,8 @@ final class MemoryRevisionedStore implements Keyspace {
                     && watched.events().accepts(change.deleted())
                     && !(bugStrikes && lost)) {
                 delivered.add(change);
-                int before = (int) change.modRevision() - (bugStrikes && bug == Bug.PREVIOUS_VALUES_OLD ? 2 : 1);
+                boolean stale = bugStrikes && bug == Bug.PREVIOUS_VALUES_OLD && change.version() != 1;
+                int before = (int) change.modRevision() - (stale ? 2 : 1);
                 Optional.ofNullable(states.get(before).get(change.key())).ifPresent(previous::add);
             }
         }
@@ -215,6 +216,11 @@ final class MemoryRevisionedStore implements Keyspace {
                         boolean more = delivered.revision() >= next;
                         next = Math.max(next, delivered.revision() + 1);
                         return more ? Optional.of(delivered) : Optional.empty();
+                    }
+
+                    @Override
+                    public long nanoTime() {
+                        return cluster.now();
                     }
 
                     @Override

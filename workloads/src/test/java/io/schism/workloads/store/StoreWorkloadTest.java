@@ -53,6 +53,11 @@ class StoreWorkloadTest {
     }
 
     @Test
+    void seedDeterminesTheHistory() {
+        assertThat(run(Set.of()).operations()).isEqualTo(run(Set.of()).operations());
+    }
+
+    @Test
     void sendsOptionalRequestsOnlyWhenSupported() {
         History all = run(Set.of(Feature.values()));
         History none = run(Set.of());
