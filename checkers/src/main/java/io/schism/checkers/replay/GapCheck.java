@@ -262,8 +262,11 @@ final class GapCheck {
             return true; // The key may have been deleted and created again in between.
         }
         Entry old = earlier.entry();
-        return !earlier.deletion()
-                && (old == null || (old.createRevision() == entry.createRevision() && old.version() < entry.version()));
+        if (earlier.deletion() || old == null) {
+            return !earlier.deletion();
+        }
+        return old.createRevision() == entry.createRevision()
+                && (entry.version() == Entry.UNKNOWN_VERSION || old.version() < entry.version());
     }
 
     private void checkWriter(Step step, Entry entry, String returned) {

@@ -79,6 +79,24 @@ class GapCheckTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, UNKNOWN", "1, INVALID"})
+    void comparesOnlyCreateRevisionsWhenVersionsAreUnknown(long created, Verdict expected) {
+        History history = Lines.history("""
+                0 invoke put {"key":"a","value":"x"}
+                0 ok put {"at":2}
+                9 invoke changes {"from":1}
+                9 ok changes {"at":2,"changes":[["a",2,"x",-1,2]]}
+                1 invoke put {"key":"a","value":"z"}
+                1 ok put {"at":1000}
+                1 invoke get {"key":"a"}
+                1 ok get {"at":1000,"count":1,"entries":[["a",1000,"z",-1,%d]]}
+                """.formatted(created));
+        CheckResult result = new Replay().check(history, Budget.ofDefaults());
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(expected);
+    }
+
     @Test
     void reportsUnknownForCorrectStoreWhenWatchesMissedRevisions() {
         for (long seed = 0; seed < 40; seed++) {

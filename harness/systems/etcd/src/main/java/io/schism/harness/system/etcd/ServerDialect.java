@@ -2,6 +2,7 @@ package io.schism.harness.system.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * may differ without being wrong. Everything else passes unchanged. Immutable.
  *
  * @param ownKeys the keys that existed before the run, such as kine's {@code /registry/health}; clients do not see them
- * @param reportsVersions false if the version of every key is 0; clients then see {@link Entry#UNKNOWN_VERSION}
+ * @param reportsVersions false if the version of every key is 0; clients then see {@link Entry#UNKNOWN_VERSION},
+ *     and cannot compare or sort by version
  * @param serializableReads false if the server rejects them; it then gets linearizable reads, which promise more
  */
 record ServerDialect(Set<ByteString> ownKeys, boolean reportsVersions, boolean serializableReads)
@@ -88,6 +90,9 @@ record ServerDialect(Set<ByteString> ownKeys, boolean reportsVersions, boolean s
     /** Returns a request as the server receives it. */
     @SuppressWarnings("unchecked") // a builder builds the type that it came from
     <Q> Q toServer(Q request) {
+        if (!reportsVersions && dependsOnVersions(request)) {
+            throw new StoreException(StoreException.Kind.UNSUPPORTED, "a comparison or sort by version", null);
+        }
         if (!(request instanceof RangeRequest range)) {
             return request;
         }
@@ -124,6 +129,19 @@ record ServerDialect(Set<ByteString> ownKeys, boolean reportsVersions, boolean s
                     .build();
         }
         return Optional.of((A) (reportsVersions ? visible : withUnknownVersions(visible)));
+    }
+
+    /** Returns whether a request, or one nested in it, has a result that only the versions of keys can explain. */
+    private static boolean dependsOnVersions(Object part) {
+        if (part instanceof Compare compare) {
+            return compare.getTarget() == Compare.CompareTarget.VERSION;
+        } else if (part instanceof RangeRequest range) {
+            return range.getSortTarget() == RangeRequest.SortTarget.VERSION;
+        } else if (part instanceof List<?> list) {
+            return list.stream().anyMatch(ServerDialect::dependsOnVersions);
+        }
+        return part instanceof Message message
+                && message.getAllFields().values().stream().anyMatch(ServerDialect::dependsOnVersions);
     }
 
     private long ownKeysIn(RangeRequest range) {

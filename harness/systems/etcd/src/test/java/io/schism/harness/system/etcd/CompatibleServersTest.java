@@ -3,10 +3,13 @@ package io.schism.harness.system.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.schism.checkers.replay.Entry;
@@ -14,6 +17,7 @@ import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.SystemOptions;
 import io.schism.nemesis.target.Node;
+import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +99,31 @@ class CompatibleServersTest {
 
         assertThat(KINE.toServer(serializable)).isEqualTo(ALL);
         assertThat(ServerDialect.ETCD.toServer(serializable)).isEqualTo(serializable);
+    }
+
+    private static TxnRequest comparing(Compare.CompareTarget target) {
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder().setTarget(target))
+                .build();
+    }
+
+    @Test
+    void sendsNothingThatDependsOnVersionsToAServerWithoutThem() {
+        TxnRequest byVersion = comparing(Compare.CompareTarget.VERSION);
+        TxnRequest nested = TxnRequest.newBuilder()
+                .addFailure(RequestOp.newBuilder().setRequestTxn(byVersion))
+                .build();
+        RangeRequest sorted =
+                ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.VERSION).build();
+
+        for (Object request : List.of(byVersion, nested, sorted)) {
+            assertThatThrownBy(() -> KINE.toServer(request))
+                    .isInstanceOfSatisfying(
+                            StoreException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNSUPPORTED));
+            assertThat(ServerDialect.ETCD.toServer(request)).isEqualTo(request);
+        }
+        TxnRequest byRevision = comparing(Compare.CompareTarget.MOD);
+        assertThat(KINE.toServer(byRevision)).isEqualTo(byRevision);
     }
 
     private static Database fromTemplate(String command) {
