@@ -30,7 +30,7 @@ abstract class ApplicationCheck<S> implements IncrementalCheck {
      * The most time that one {@code listen} accounts for. Deadlines count only such time, so that they cannot pass
      * while the client's process, and with it the library, does not run.
      */
-    private static final long MAX_INTERVAL = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long MAX_INTERVAL = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int REMEMBERED_FAULT_CHANGES = 1_000;
 

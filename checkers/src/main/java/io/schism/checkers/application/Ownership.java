@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Incremental; retains the latest acquisitions of each lock, and uses the budget only to limit evidence.
  */
 public final class Ownership implements IncrementalChecker {
-    /** How long the key of a failed acquisition may remain. */
+    /** How long the key of a failed acquisition may remain, not counting time in which the clients did not run. */
     public static final Duration CLEANUP_TIME = Duration.ofSeconds(3);
 
     public static final String TWO_HOLDERS = "two-holders";
@@ -77,6 +77,11 @@ public final class Ownership implements IncrementalChecker {
         @Nullable OperationPair release;
         /** A response that is wrong unless the leader had lost its key. */
         @Nullable OperationPair suspect;
+
+        /** The running time at which the call completed. */
+        long completedAt;
+        /** The running time from the completion to the invocation of the latest inspection. */
+        long age;
 
         boolean reported;
         boolean keyDeleted;
@@ -135,6 +140,10 @@ public final class Ownership implements IncrementalChecker {
         /** The lease whose end each process has last been told of. */
         private final Map<Integer, Long> endedLeases = new HashMap<>();
 
+        /** The nanoseconds in which the clients, and with them the library, evidently ran. */
+        private long runningTime;
+
+        private long lastSeen;
         private long acquisitions;
         private long failures;
         private long inspections;
@@ -176,7 +185,20 @@ public final class Ownership implements IncrementalChecker {
         void listened(Subscription subscription, OperationPair listen, long nanos) {}
 
         @Override
-        void invoked(OperationPair call, Value request) {}
+        void invoked(OperationPair call, Value request) {
+            long now = runningTimeAt(call.invocation());
+            Attempt attempt = attempts.get(call.invocation().process());
+            if (attempt != null && call.invocation().f().equals("inspect")) {
+                attempt.age = now - attempt.completedAt;
+            }
+        }
+
+        /** Advances the running time to an operation. A silence of all clients counts for one interval at most. */
+        private long runningTimeAt(Operation operation) {
+            runningTime += Math.min(MAX_INTERVAL, operation.time() - lastSeen);
+            lastSeen = operation.time();
+            return runningTime;
+        }
 
         @Override
         void crashed(int process) {
@@ -211,6 +233,7 @@ public final class Ownership implements IncrementalChecker {
 
         private void attempted(OperationPair call, Value request) {
             Attempt attempt = new Attempt(call, request);
+            attempt.completedAt = runningTimeAt(call.response());
             attempts.put(call.invocation().process(), attempt);
             if (!attempt.acquired()) {
                 failures += call.outcome() == Operation.Type.FAIL ? 1 : 0;
@@ -257,7 +280,7 @@ public final class Ownership implements IncrementalChecker {
             long age = inspection.invocation().time() - attempt.call.response().time();
             boolean told = Long.valueOf(attempt.lease)
                     .equals(endedLeases.get(inspection.invocation().process()));
-            if (age >= CLEANUP_TIME.toNanos() && !told) {
+            if (attempt.age >= CLEANUP_TIME.toNanos() && !told) {
                 report(
                         attempt,
                         attempt.election() ? ORPHANED_CANDIDATE_KEY : ORPHANED_LOCK_KEY,

@@ -73,8 +73,23 @@ class OwnershipTest {
         inspect(1, 1);
         script.subscribe(2, "{'id':1,'to':'lease','lease':2,'seconds':5}");
         script.fail(2, f, request(2), ErrorKind.UNAVAILABLE);
-        script.hear(2, told ? "'type':'ended'" : "'type':'error'").pass(millis);
+        script.hear(2, told ? "'type':'ended'" : "'type':'error'");
+        for (int i = 0; i < millis / 100; i++) {
+            script.pass(98).hear(2); // 100 ms with the two events of the listen
+        }
         inspect(2, key);
+
+        assertThat(outcome()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, valid", "3, orphaned-lock-key"})
+    void givesTheLibraryItsCleanupTimeAfterAllClientsStalled(int seconds, String expected) {
+        acquire(1, "lock");
+        inspect(1, 1);
+        script.fail(2, "lock", request(2), ErrorKind.UNAVAILABLE).pass(60_000);
+        script.silence(1, seconds); // any process shows that the clients run
+        inspect(2, 2);
 
         assertThat(outcome()).containsExactly(expected);
     }

@@ -26,6 +26,10 @@ record Contender(String name, boolean election) {
     private static final int REVOKE_ATTEMPTS = 3;
     private static final long INSPECT_MILLIS = 120;
 
+    private static final long CLEANUP_PAUSE_MILLIS = 250;
+    /** The pauses that outlast the cleanup time. They are counted, because the checker discounts a stall. */
+    private static final long CLEANUP_PAUSES = Ownership.CLEANUP_TIME.toMillis() / CLEANUP_PAUSE_MILLIS + 2;
+
     /** A lease and the subscription that keeps it alive. */
     private record Session(long lease, long keepAlive) {}
 
@@ -59,8 +63,8 @@ record Contender(String name, boolean election) {
                 return revoke(session);
             }
             if (!reply.ok()) {
-                long until = reply.millis() + Ownership.CLEANUP_TIME.toMillis() + 500;
-                return unlessEnded(session, heard -> awaitCleanup(session, request.key(), until));
+                long until = reply.millis() + Ownership.CLEANUP_TIME.toMillis() + 3_500;
+                return unlessEnded(session, heard -> awaitCleanup(session, request.key(), CLEANUP_PAUSES, until));
             }
             Release held = new Release(
                     election, name, String.valueOf(reply.field("key")), reply.number("created"), session.lease());
@@ -102,14 +106,19 @@ record Contender(String name, boolean election) {
                                         : unlessEnded(session, next -> acquire(session, next))));
     }
 
-    /** Keeps the lease alive after a failed acquisition, as an application that trusts the failure would. */
-    private Step awaitCleanup(Session session, String key, long until) {
+    /**
+     * Keeps the lease alive after a failed acquisition, as an application that trusts the failure would.
+     *
+     * @param pauses how many more times to wait for the key to go
+     * @param until the time after which a failed inspection ends the wait
+     */
+    private Step awaitCleanup(Session session, String key, long pauses, long until) {
         return inspect(session, reply -> {
-            boolean done = reply.ok() ? !shows(reply, key) || reply.millis() > until : reply.millis() > until + 3_000;
+            boolean done = reply.ok() ? !shows(reply, key) || pauses <= 0 : reply.millis() > until;
             return done
                     ? revoke(session)
-                    : unlessEnded(session, heard -> awaitCleanup(session, key, until))
-                            .after(250);
+                    : unlessEnded(session, heard -> awaitCleanup(session, key, pauses - 1, until))
+                            .after(CLEANUP_PAUSE_MILLIS);
         });
     }
 
