@@ -35,7 +35,12 @@ final class ApplicationClient implements Client {
     /** An acquisition waits in a queue, for as long as the session's timeout allows. */
     private static final Duration NO_LIMIT = Duration.ofDays(1);
 
-    /** The operations that change no key that a checker depends on. */
+    /**
+     * The operations whose timeout is recorded as {@code fail}, so that the process keeps its subscriptions. All but
+     * {@code inspect} change no key. That one puts {@code alive/<lease>}, and may do so after it has failed. This is
+     * sound because no client reads or watches that key, the put does not renew the lease, and no checker expects
+     * revisions to be consecutive or concludes anything from an {@code inspect} that timed out.
+     */
     private static final Set<String> READ_ONLY =
             Set.of("get", "inspect", "get-leader", "subscribe", "listen", "unsubscribe");
 
