@@ -149,7 +149,6 @@ final class WatchSituations {
         return write(
                 new State(0, 0, 0, 0),
                 1,
-                List.of(),
                 first -> overwrite(budgetNanos > 0 ? OVERWRITES : 1, () -> start(first, observed)));
     }
 
@@ -162,7 +161,7 @@ final class WatchSituations {
     }
 
     private Generator start(State first, long observed) {
-        return write(first, 1, List.of(), last -> {
+        return write(first, 1, last -> {
             State state = new State(last.time, last.time, last.written, last.writes);
             long from = Math.min(observed + 1, state.written);
             return follow(0, from, state.written, null, current -> {
@@ -188,7 +187,6 @@ final class WatchSituations {
         return write(
                 state,
                 size,
-                List.of(),
                 next -> read(newest -> newest.revision() < from
                         ? then.apply(next)
                         : follow(
@@ -205,7 +203,7 @@ final class WatchSituations {
     private Generator fill(State state, long current) {
         long lacking = compacted + BACKLOG - state.written;
         if (lacking > 0 && state.time - state.start < budgetNanos) {
-            return write(state, (int) Math.min(MAX_BURST, lacking), List.of(), next -> fill(next, current));
+            return write(state, (int) Math.min(MAX_BURST, lacking), next -> fill(next, current));
         }
         // A write of the store itself, such as a lease expiration, can spoil the situation, so long runs repeat it.
         int times = budgetNanos > MAX_BUDGET.toNanos() / 3 ? 2 : 1;
@@ -225,7 +223,6 @@ final class WatchSituations {
                 drained -> write(
                         state,
                         1,
-                        List.of(),
                         next -> follow(
                                 1,
                                 drained + 1,
@@ -262,20 +259,16 @@ final class WatchSituations {
                 watch -> watch.arrived ? then.apply(watch.delivered) : Generators.nothing());
     }
 
-    /** Creates keys concurrently, after starting the {@code others}. Ends the script if no write succeeds. */
-    private Generator write(State state, int size, List<Request> others, Function<State, Generator> then) {
-        List<Request> requests = new ArrayList<>(others);
+    /** Creates keys concurrently. Ends the script if no write succeeds. */
+    private Generator write(State state, int size, Function<State, Generator> then) {
+        List<Request> requests = new ArrayList<>();
         int count = Math.min(size, writers());
         for (int i = 0; i < count; i++) {
             int number = state.writes + i;
             requests.add(new Request(thread(2 + i), new Put(BURST_PREFIX + number, "b" + number)));
         }
         return Step.sendAll(requests, results -> {
-            long written = results.stream()
-                    .filter(result -> result.request() instanceof Put)
-                    .mapToLong(Result::revision)
-                    .max()
-                    .orElse(0);
+            long written = results.stream().mapToLong(Result::revision).max().orElse(0);
             long time = results.get(results.size() - 1).time();
             return written <= state.written
                     ? Generators.nothing()

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,22 +57,45 @@ class ServerRecognitionTest {
             String f, String request, String response, boolean writes, String bug) {
         String call = "1 invoke " + f + " " + request + "\n1 ok " + f + " " + response + "\n";
 
-        assertThat(bugs("kine", Map.of(), CREATED + call + (writes ? UPDATED : "")))
+        assertThat(bugs("kine", Map.of("version", "0.17.8"), CREATED + call + (writes ? UPDATED : "")))
                 .containsOnly(bug);
     }
 
+    @Test
+    void doesNotAssumeThatAnotherKineHasTheBugs() {
+        String lostPut = "1 invoke put {\"key\":\"a\",\"value\":\"z\"}\n1 ok put {\"at\":2}\n";
+
+        assertThat(bugs("kine", Map.of("version", "0.17.9"), CREATED + lostPut)).containsOnly("");
+    }
+
     @ParameterizedTest
-    @CsvSource({"grpc, 1000, grpc-proxy-lost-backlog", "grpc, 999, ''", "none, 1000, ''"})
-    void labelsAGapOnlyBehindTheProxyAndAfterAFullBatch(String proxy, int batch, String bug) {
+    @CsvSource({
+        "grpc, 3.7.5, 1000, grpc-proxy-lost-backlog",
+        "grpc, 3.7.5, 999, ''",
+        "none, 3.7.5, 1000, ''",
+        "grpc, 3.8.0, 1000, ''"
+    })
+    void labelsAGapOnlyBehindTheProxyAndAfterAFullBatch(String proxy, String version, int batch, String bug) {
+        assertThat(bugs("etcd", Map.of("proxy", proxy, "version", version), gapAfter(batch)))
+                .containsOnly(bug);
+    }
+
+    @Test
+    void doesNotExplainAGapByALaterBatch() {
+        String lines = gapAfter(999) + poll(2, 1, 1, 1002);
+
+        assertThat(bugs("etcd", Map.of("proxy", "grpc", "version", "3.7.5"), lines))
+                .containsOnly("");
+    }
+
+    private static String gapAfter(int batch) {
         StringBuilder lines = new StringBuilder();
         for (int revision = 1; revision <= batch + 3; revision++) {
             lines.append("0 invoke put {\"key\":\"a\",\"value\":\"%d\"}\n0 ok put {\"at\":%<d}\n".formatted(revision));
         }
         lines.append(poll(9, 1, 1, 500)).append(poll(9, 501, 501, batch + 3));
         lines.append(poll(1, 1, 1, batch)).append(poll(1, batch + 1, batch + 3, batch + 3));
-
-        assertThat(bugs("etcd", Map.of("proxy", proxy, "version", "3.7.5"), lines.toString()))
-                .containsOnly(bug);
+        return lines.toString();
     }
 
     private static String poll(int process, int from, int first, int last) {

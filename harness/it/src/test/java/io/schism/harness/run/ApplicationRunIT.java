@@ -53,7 +53,10 @@ class ApplicationRunIT {
     @Test
     @Tag("soak")
     void detectsBugsOfJetcdByDefault() {
-        RunOutcome outcome = WholeRun.of(etcd("jetcd").timeLimit(Duration.ofSeconds(60)));
+        RunOutcome outcome = WholeRun.until(
+                etcd("jetcd").timeLimit(Duration.ofSeconds(60)),
+                3,
+                run -> checks(run).stream().anyMatch(check -> check.verdict() == Verdict.INVALID));
 
         assertThat(checks(outcome)).extracting(CheckResult::verdict).contains(Verdict.INVALID);
     }

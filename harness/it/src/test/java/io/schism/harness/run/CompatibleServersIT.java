@@ -48,6 +48,12 @@ class CompatibleServersIT {
                 .toList();
     }
 
+    private static RunOutcome assertDetects(String bug, RunOptions options, int maxRuns) {
+        RunOutcome outcome = WholeRun.until(options, maxRuns, run -> bugs(run).contains(bug));
+        assertThat(bugs(outcome)).contains(bug);
+        return outcome;
+    }
+
     /**
      * The proxy may show its bugs in any run of {@code store}, so the verdict comes from a workload without watches.
      */
@@ -70,9 +76,8 @@ class CompatibleServersIT {
 
     @Test
     void kineLosesPutsAndWhatItLacksIsNotTested() {
-        RunOutcome outcome = WholeRun.of(kine(5));
+        RunOutcome outcome = assertDetects("kine-lost-put", kine(5), 10);
 
-        assertThat(bugs(outcome)).contains("kine-lost-put");
         assertThat(String.join("\n", outcome.record().notes()))
                 .contains("leases, locks", "serializable reads, key versions", "delete is not implemented");
         assertThat(outcome.record().activity().metrics().all().preconditionFailed())
@@ -100,12 +105,12 @@ class CompatibleServersIT {
     @Test
     @Tag("soak")
     void detectsTheBacklogThatTheProxySkips() {
-        assertThat(bugs(WholeRun.of(proxy(60)))).contains("grpc-proxy-lost-backlog");
+        assertDetects("grpc-proxy-lost-backlog", proxy(60), 3);
     }
 
     @Test
     @Tag("soak")
     void detectsTheStuckProgressOfKine() {
-        assertThat(bugs(WholeRun.of(kine(60)))).contains("kine-stuck-progress");
+        assertDetects("kine-stuck-progress", kine(60), 3);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Executes end-to-end runs for tests. */
@@ -25,6 +26,15 @@ final class WholeRun {
         RunOutcome outcome = once(configuration);
         for (int attempt = 1; attempt < MAX_ATTEMPTS && testedTooLittle(outcome); attempt++) {
             outcome = once(configuration);
+        }
+        return outcome;
+    }
+
+    /** Repeats a run with the seeds from 1 until it shows a bug that depends on a race. Returns the last outcome. */
+    static RunOutcome until(RunOptions configuration, int maxRuns, Predicate<RunOutcome> showsBug) {
+        RunOutcome outcome = once(configuration.seed(1));
+        for (int seed = 2; seed <= maxRuns && !showsBug.test(outcome); seed++) {
+            outcome = once(configuration.seed(seed));
         }
         return outcome;
     }

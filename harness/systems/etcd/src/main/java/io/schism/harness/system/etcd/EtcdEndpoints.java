@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslContext;
 import io.schism.harness.environment.Endpoint;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.system.channel.PinnedChannel;
+import io.schism.nemesis.Polling;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.net.InetSocketAddress;
@@ -31,6 +32,9 @@ final class EtcdEndpoints implements AutoCloseable {
 
     /** A JVM's first TLS handshake can take longer than the member waits. */
     private static final int CONNECTION_ATTEMPTS = 3;
+
+    private static final int REMOVAL_ATTEMPTS = 3;
+    private static final Duration REMOVAL_INTERVAL = Duration.ofMillis(200);
 
     private static final int REVOCATIONS_AT_ONCE = 16;
 
@@ -155,6 +159,37 @@ final class EtcdEndpoints implements AutoCloseable {
 
     private Probe probe(Target target) {
         return probes.computeIfAbsent(target, key -> new Probe(open(key.address(), key.timeout()), System.nanoTime()));
+    }
+
+    /**
+     * Sends the request of the cleanup to the members in turn until it succeeds. Call it while the prefix is empty.
+     *
+     * @throws IllegalArgumentException if the server does not implement the request
+     * @throws EnvironmentException if every attempt fails
+     */
+    void requireRemoval(List<Endpoint> endpoints) {
+        for (int attempt = 1; ; attempt++) {
+            Endpoint endpoint = endpoints.get((attempt - 1) % endpoints.size());
+            try {
+                remove(endpoint, List.of());
+                return;
+            } catch (StoreException e) {
+                if (e.kind() == Kind.UNSUPPORTED) {
+                    throw new IllegalArgumentException(
+                            "--endpoints " + endpoint
+                                    + " does not implement DeleteRange, so the run could not remove its keys; nothing was written;"
+                                    + " let Schism start such a server with --system kine or --system etcd-api",
+                            e);
+                }
+                if (attempt >= Math.max(REMOVAL_ATTEMPTS, endpoints.size()) || !Polling.sleep(REMOVAL_INTERVAL)) {
+                    throw new EnvironmentException(
+                            "cannot delete " + prefix + " at " + endpoint + " (" + e.getMessage()
+                                    + "), so the run could not remove its keys; nothing was written;"
+                                    + " check the cluster's health and the user's permissions",
+                            e);
+                }
+            }
+        }
     }
 
     /**

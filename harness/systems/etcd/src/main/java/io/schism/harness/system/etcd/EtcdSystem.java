@@ -129,6 +129,8 @@ final class EtcdSystem
     private final Set<EtcdIssue> checkedIssues;
     /** The newest version that any member may run during this run. */
     private final EtcdVersion newest;
+    /** The oldest version that any member may run during this run. */
+    private final EtcdVersion oldest;
     /** What the {@link #probe} found the server to lack. */
     private volatile Set<OptionalApi> missing = Set.of();
 
@@ -176,6 +178,7 @@ final class EtcdSystem
         this.proxies = settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
                 ? Optional.of(new GrpcProxies(release.program()))
                 : Optional.empty();
+        this.oldest = versions.get(0);
         this.newest = versions.get(versions.size() - 1);
     }
 
@@ -402,7 +405,7 @@ final class EtcdSystem
                 leases,
                 new EtcdWatches(channel),
                 new EtcdReplica(channel, address, certificates.map(EtcdCertificates::socketFactory))));
-        if (!missing.contains(OptionalApi.RANGE_STREAM)) {
+        if (oldest.atLeast(3, 7) && !missing.contains(OptionalApi.RANGE_STREAM)) {
             abilities.add(new RangeStream(channel));
         }
         PinnedLibrary library = new PinnedLibrary(
@@ -447,7 +450,9 @@ final class EtcdSystem
         }
         Set<Class<?>> abilities = new HashSet<>(CAPABILITIES);
         abilities.add(ClientLibrary.class);
-        abilities.add(StreamedRanges.class);
+        if (oldest.atLeast(3, 7)) {
+            abilities.add(StreamedRanges.class);
+        }
         return OptionalApi.without(missing, abilities);
     }
 
@@ -457,12 +462,21 @@ final class EtcdSystem
             return List.of();
         }
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
-            missing = OptionalApi.missing(OptionalApi.usedBy(context.workload().orElse("")), channel, "probe");
+            missing = OptionalApi.missing(partsToProbe(context.workload().orElse("")), channel, "probe");
         }
         if (missing.contains(OptionalApi.PROGRESS)) {
             checkedIssues.remove(EtcdIssue.PROGRESS);
         }
         return OptionalApi.describe(missing);
+    }
+
+    /** Returns the parts to probe. etcd itself answers progress requests, so only a proxy's silence excuses them. */
+    Set<OptionalApi> partsToProbe(String workload) {
+        Set<OptionalApi> parts = OptionalApi.usedBy(workload);
+        if (proxies.isEmpty()) {
+            parts.remove(OptionalApi.PROGRESS);
+        }
+        return parts;
     }
 
     /** Returns where a client connects: a workload to the node's proxy, if it has one, and the harness to the node. */

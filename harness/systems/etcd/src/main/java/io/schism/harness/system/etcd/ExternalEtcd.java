@@ -231,14 +231,9 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
     /** Probes under the run's prefix, and refuses a server from which the run could not remove its keys. */
     @Override
     public List<String> probe(ClientContext context) {
-        Set<OptionalApi> parts = OptionalApi.usedBy(context.workload().orElse(""));
-        parts.add(OptionalApi.DELETE_RANGE);
-        missing = cluster.missing(parts, context.address(), context.timeout());
-        if (missing.contains(OptionalApi.DELETE_RANGE)) {
-            throw new IllegalArgumentException("--endpoints " + endpoints.get(0)
-                    + " does not implement DeleteRange, so the run could not remove its keys; nothing was written;"
-                    + " let Schism start such a server with --system kine or --system etcd-api");
-        }
+        cluster.requireRemoval(endpoints);
+        missing = cluster.missing(
+                OptionalApi.usedBy(context.workload().orElse("")), context.address(), context.timeout());
         if (missing.contains(OptionalApi.PROGRESS)) {
             checkedIssues.remove(EtcdIssue.PROGRESS);
         }

@@ -36,9 +36,9 @@ final class JetcdBugs {
                             confirmation instead of the next, so it can deliver a write from before the watch began""")
                     .reproduced(5, 5, 88),
             entry("jetcd-keep-alive-stops-silently", "pause or partition of a member", JetcdSymptom.SUCCESSOR_REMOVED)
-                    .breaks("a keep-alive renews its lease or tells its observer", """
-                            An application replaces a keep-alive that has ended, and then closes the old one. That \
-                            removes the new one, which stops without any call to its observer""")
+                    .breaks(
+                            "a keep-alive renews its lease or tells its observer",
+                            "A keep-alive stops without notifying its observer")
                     .reproduced(2, 5, 88));
 
     private JetcdBugs() {}

@@ -2,7 +2,6 @@ package io.schism.harness.system.etcd;
 
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Release;
@@ -18,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A part of etcd's API that a server may lack, with a request that finds out. No probe creates a revision, and each
@@ -27,14 +27,16 @@ enum OptionalApi {
     RANGE_STREAM("streamed ranges", StreamedRanges.class),
     PROGRESS("watch progress requests"),
     SERIALIZABLE_READS("serializable reads"),
-    DELETE_RANGE("DeleteRange"),
     /** Leases as etcd has them. A server without keep-alives, such as kine, only has keys with a TTL. */
     LEASES("leases", LeaseStore.class, LockStore.class),
     LOCKS("locks", LockStore.class);
 
     private static final String LOCK_NAME = "probe";
 
-    /** A server is taken to ignore progress requests after it has served this many reads without answering one. */
+    /** A server is taken to ignore progress requests if it answers none on this many streams, opened in turn. */
+    private static final int PROGRESS_STREAMS = 2;
+
+    /** The number of progress requests on each stream. */
     private static final int PROGRESS_ATTEMPTS = 20;
 
     private static final Duration PROGRESS_WAIT = Duration.ofMillis(100);
@@ -87,10 +89,11 @@ enum OptionalApi {
             Object response =
                     switch (this) {
                         case RANGE_STREAM -> new RangeStream(channel).stream(key);
-                        case PROGRESS -> answersProgressRequests(channel, store, key);
+                        case PROGRESS ->
+                            IntStream.range(0, PROGRESS_STREAMS)
+                                    .anyMatch(attempt -> answersProgressRequests(channel, store, key));
                         case SERIALIZABLE_READS ->
                             store.execute(new Get(KeyRange.one(key), 0, 0, null, Part.ENTRIES, true));
-                        case DELETE_RANGE -> store.execute(new Delete(key));
                         case LEASES -> leases.keepAliveOnce(0); // no lease has this ID
                         case LOCKS -> store.execute(new Release(false, LOCK_NAME, key, 0, 0));
                     };

@@ -7,6 +7,7 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
@@ -22,16 +23,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restarts a local node whose Go program has panicked, as a service manager would, and reports the panic as a
- * violation. Otherwise one crash would hide everything that the rest of the run can find. Thread-safe.
+ * violation. Otherwise one crash would hide everything that the rest of the run can find. A panic of a node whose
+ * disk was faulty during the run is only noted, because stopping is a correct response to that. Thread-safe.
  */
 final class PanicRestarts {
     static final String ANOMALY = "server-panicked";
@@ -41,13 +45,14 @@ final class PanicRestarts {
 
     private static final String NAME = "crashes";
     private static final String PREFIX = "panic: ";
+    private static final Set<String> DISK_FAULTS = Set.of("disk", "corrupt-file");
     private static final int MAX_RESTARTS = 100;
     private static final int MAX_QUOTE_LENGTH = 200;
 
     private final List<Panic> panics = new CopyOnWriteArrayList<>();
     private volatile @Nullable ProcessControl processes;
 
-    private record Panic(Node node, String line) {}
+    record Panic(Node node, String line) {}
 
     /**
      * Starts to watch for panics. One before the cluster is ready is a failure to start, and is left to the harness.
@@ -107,7 +112,7 @@ final class PanicRestarts {
         return panics.isEmpty() ? List.of() : List.of(new Report(List.copyOf(panics)));
     }
 
-    private record Report(List<Panic> panics) implements IncrementalChecker {
+    record Report(List<Panic> panics) implements IncrementalChecker {
         @Override
         public String name() {
             return NAME;
@@ -115,10 +120,20 @@ final class PanicRestarts {
 
         @Override
         public IncrementalCheck start(Budget budget, HistoryArchive archive) {
-            return IncrementalCheck.decidedAtEnd(operation -> {}, () -> {
+            Set<Object> faultyDisks = new HashSet<>();
+            Consumer<Operation> recordFault = operation -> {
+                if (!operation.ofClient()
+                        && DISK_FAULTS.contains(operation.f())
+                        && operation.value() instanceof Map<?, ?> fault
+                        && fault.get("targets") instanceof List<?> targets) {
+                    faultyDisks.addAll(targets);
+                }
+            };
+            return IncrementalCheck.decidedAtEnd(recordFault, () -> {
                 ViolationCollector collector = new ViolationCollector(NAME, budget);
                 panics.stream()
                         .distinct()
+                        .filter(panic -> !faultyDisks.contains(panic.node().name()))
                         .forEach(panic -> collector.add(
                                 ANOMALY,
                                 "Server panicked: " + panic.node() + " exited with \"" + panic.line()
@@ -127,7 +142,11 @@ final class PanicRestarts {
                                         + panic.node() + "/output.log",
                                 List.of(),
                                 Map.of(PANIC, panic.line())));
-                return collector.result(Map.of(), null, "no node panicked");
+                return collector.result(
+                        Map.of(),
+                        null,
+                        "only nodes with a disk fault panicked, " + Formats.count(panics.size(), "time")
+                                + "; see their output.log");
             });
         }
     }

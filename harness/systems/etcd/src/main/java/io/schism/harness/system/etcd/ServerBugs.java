@@ -14,6 +14,9 @@ final class ServerBugs {
     private static final String ETCD = "--system etcd --binary 3.7 --workload store --time-limit 60s";
     private static final Map<String, String> PROXIED = Map.of("proxy", "grpc");
 
+    /** The release in which the bugs were found. Another one is not assumed to have them. */
+    private static final String KINE_RELEASE = "0.17.8";
+
     private static final String KINE = "--system kine --workload store --time-limit 60s";
     private static final String KINE_CONTROL =
             "--system etcd --binary 3.7 --nodes 1 --workload store --faults none --time-limit 30s";
@@ -22,39 +25,31 @@ final class ServerBugs {
     private static final Requirement NEEDS_KINE =
             Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8), and etcd 3.7 for the control run");
 
-    static final List<KnownBug> OF_PROXY = List.of(
-            entry("grpc-proxy-lost-backlog", "etcd 3.7.5, grpc-proxy", "none")
-                    .breaks("a watch delivers every event", """
-                            A watch that is more than 1,000 revisions behind gets the first 1,000 and then the present, \
-                            without an error, if another client watches the same keys. The proxy takes the revision in the \
-                            header of a partial batch for the watch's position, and merges it into the current watch""")
-                    .recognizedBy(Signature.of(ServerSymptom.SKIPPED_BACKLOG, PROXIED))
-                    .reproduction(ETCD + " --set proxy=grpc")
-                    .control(ETCD)
-                    .reproduced(4, 4, 130),
-            entry("grpc-proxy-stuck-watch", "etcd 3.7.5, grpc-proxy", "none")
-                    .breaks("a watch delivers every event or ends with a true error", """
-                            A current watch falls silent for good, or is cancelled as compacted although its revision is \
-                            not""")
-                    .recognizedBy(Signature.of(ServerSymptom.SHARED_CANCELLATION, PROXIED))
-                    .reproduction(ETCD + " --set proxy=grpc")
-                    .control(ETCD)
-                    .reproduced(4, 8, 101));
+    static final List<KnownBug> OF_PROXY = List.of(entry("grpc-proxy-lost-backlog", "etcd 3.7.5, grpc-proxy", "none")
+            .breaks("a watch delivers every event", """
+                            When two watches cover the same keys and one has over 1,000 revisions to catch up on, the proxy \
+                            silently drops its backlog after the first batch. It mistakes the revision in that batch's \
+                            header for the watch's position, and treats the watch as current""")
+            .recognizedBy(Signature.of(ServerSymptom.SKIPPED_BACKLOG, PROXIED).seenIn("3.7"))
+            .reproduction(ETCD + " --set proxy=grpc")
+            .control(ETCD)
+            .reproduced(4, 4, 130));
 
     /** The bugs of kine, in the order in which a violation is compared with them. */
     static final List<KnownBug> OF_KINE = List.of(
             entry("kine-revision-reused", "kine 0.17.8 on SQLite, default synchronous=NORMAL", "power failure")
                     .requires(Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8)"))
                     .breaks("durability", """
-                            Writes are acknowledged before SQLite syncs its log. A power failure loses them, and their \
-                            revisions are then given to other changes""")
-                    .recognizedBy(Signature.of(ServerSymptom.ROLLBACK, Map.of("synchronous", "normal")))
+                            SQLite's log may still be unsynced when kine responds to a write. After a power failure the write \
+                            is gone, and another change gets its revision""")
+                    .recognizedBy(Signature.of(ServerSymptom.ROLLBACK, Map.of("synchronous", "normal"))
+                            .seenIn(KINE_RELEASE))
                     .reproduction(POWER)
                     .control(POWER + " --set synchronous=full")
                     .reproduced(1, 1, 77),
             kine("kine-lost-put", ServerSymptom.DROPPED_PUT, "an acknowledged put is written", """
-                    Put reads the key and then updates it if it is unchanged, but does not check the result. A put that \
-                    races with another write is acknowledged and never written""")
+                    Of two writes that race on one key, a put can report success and leave no trace, because kine \
+                    implements it as a conditional update and ignores whether the condition held""")
                     .reproduced(4, 5, 100),
             kine(
                             "kine-unguarded-delete",
@@ -109,7 +104,7 @@ final class ServerBugs {
         return entry(name, "kine 0.17.8 on SQLite", "none")
                 .requires(NEEDS_KINE)
                 .breaks(guarantee, mechanism)
-                .recognizedBy(Signature.of(symptom, Map.of()))
+                .recognizedBy(Signature.of(symptom, Map.of()).seenIn(KINE_RELEASE))
                 .reproduction(KINE)
                 .control(KINE_CONTROL);
     }

@@ -1,7 +1,6 @@
 package io.schism.harness.system.etcd;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PowerFailures;
 import io.schism.checkers.replay.Comparison;
@@ -37,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 enum ServerSymptom implements Symptom {
     /** A watch skips events, soon after a watch on its node received a full batch of backlog. */
     SKIPPED_BACKLOG("missed-events", "watches-diverged"),
-    /** A watch falls silent or is cancelled wrongly. */
-    SHARED_CANCELLATION("watch-stuck", "watch-cancelled-wrongly", "wrong-response"),
     /** Anything that follows from losing the last revisions in a power failure. */
     ROLLBACK,
     /** A put outside a transaction is acknowledged, and its value never appears. */
@@ -86,18 +83,7 @@ enum ServerSymptom implements Symptom {
         Optional<RecordedCall> call = offending(violation);
         StoreRequest request = call.map(each -> request(each.invocation())).orElse(null);
         return switch (this) {
-            case SKIPPED_BACKLOG ->
-                watchesOfNode(violation)
-                        .anyMatch(poll ->
-                                Math.abs(violation.time() - poll.time()) < RECENT && revisionsIn(poll) >= BATCH);
-            case SHARED_CANCELLATION ->
-                anomaly.equals("wrong-response")
-                        ? request instanceof Compact
-                                && violation.evidence().operations().stream().anyMatch(ServerSymptom::cancelled)
-                        : watchesOfNode(violation)
-                                .anyMatch(poll -> cancelled(poll)
-                                        && call.filter(own -> poll.equals(own.completion()))
-                                                .isEmpty());
+            case SKIPPED_BACKLOG -> followsFullBatch(violation);
             case ROLLBACK -> followsRollback(violation);
             case DROPPED_PUT ->
                 request instanceof Put put && (anomaly.equals("lost-write") || !delivered(put, violation));
@@ -230,8 +216,15 @@ enum ServerSymptom implements Symptom {
                 .filter(each -> each.f().equals("changes") && each.type() != Operation.Type.INVOKE);
     }
 
-    private static boolean cancelled(Operation poll) {
-        return poll.f().equals("changes") && poll.errorKind() == ErrorKind.COMPACTED;
+    /** Returns whether a watch on the node received a full batch shortly before the last call of the evidence ended. */
+    private static boolean followsFullBatch(Violation violation) {
+        long end = violation.evidence().operations().stream()
+                .mapToLong(Operation::time)
+                .max()
+                .orElse(0);
+        return watchesOfNode(violation)
+                .anyMatch(poll ->
+                        poll.time() <= end && violation.time() - poll.time() < RECENT && revisionsIn(poll) >= BATCH);
     }
 
     private static Stream<Entry> events(Operation poll) {
@@ -261,10 +254,19 @@ enum ServerSymptom implements Symptom {
                                 && keys(txn).anyMatch(keys -> keys.contains(event.key())));
     }
 
-    /** After a revision was reused, the log is a mix of two histories, so no other violation can be told apart. */
+    /** After a revision was reused, the log is a mix of two histories, so no later violation can be told apart. */
     private static boolean followsRollback(Violation violation) {
+        String anomaly = violation.evidence().title();
+        if (anomaly.equals(PowerFailures.REVISION_REUSED)) {
+            return true;
+        }
         CheckResult result = violation.run().result();
         return result != null
+                && !anomaly.equals(PanicRestarts.ANOMALY)
+                && violation.run().faults().stream()
+                        .anyMatch(fault -> fault.fault().equals("power")
+                                && fault.begun() != null
+                                && fault.begun() <= violation.time())
                 && Failure.evidence(result).anyMatch(each -> each.title().equals(PowerFailures.REVISION_REUSED));
     }
 }
