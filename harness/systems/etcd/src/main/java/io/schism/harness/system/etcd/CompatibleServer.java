@@ -135,7 +135,8 @@ final class CompatibleServer implements Database, NodeRequirements, StoreFeature
     public Session connect(ClientContext context) {
         PinnedChannel channel =
                 PinnedChannel.open(context.address(), context.timeout(), EtcdErrors::kindOf, Optional.empty(), dialect);
-        Set<EtcdIssue> checkedIssues = EnumSet.allOf(EtcdIssue.class);
+        // No server is held to a promise that the newest etcd does not keep.
+        Set<EtcdIssue> checkedIssues = EnumSet.complementOf(EnumSet.of(EtcdIssue.LEASES_OF_KEYS));
         if (missing.contains(OptionalApi.PROGRESS)) {
             checkedIssues.remove(EtcdIssue.PROGRESS);
         }
