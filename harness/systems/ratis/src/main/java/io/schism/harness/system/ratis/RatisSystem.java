@@ -62,19 +62,28 @@ final class RatisSystem
                 Membership,
                 Administration,
                 Snapshots {
-    /** Command for a small, fast-starting JVM from the same JDK as the harness. */
+    /**
+     * Command for a small, fast-starting JVM from the same JDK as the harness. Every node compiles the same methods
+     * again after each start, which by default takes a third of a short run's CPU time. Nodes therefore compile later
+     * and inline less.
+     */
     private static final List<String> JAVA_COMMAND = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xms128m",
             "-Xmx128m",
             "-Xss512k",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThresholdScaling=3",
+            "-XX:C1MaxInlineSize=12",
+            "-XX:C1MaxInlineLevel=3",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-UsePerfData",
             JvmOptions.ALLOW_NATIVE_ACCESS,
             JvmOptions.ALLOW_UNSAFE,
             "-Djava.net.preferIPv4Stack=true",
+            "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
             "-Dorg.slf4j.simpleLogger.showDateTime=true",
             "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSS",

@@ -65,6 +65,7 @@ final class LeaderClient implements AutoCloseable {
         return NettyChannelBuilder.forTarget(addresses.apply(leader))
                 .usePlaintext()
                 .disableRetry()
+                .directExecutor() // no reply handler blocks
                 .proxyDetector(target -> null)
                 .build();
     }
