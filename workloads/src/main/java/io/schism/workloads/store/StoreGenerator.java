@@ -212,6 +212,7 @@ final class StoreGenerator implements Generator {
         ClientState state = known.clients[client];
         return state.inFlight() != null
                 && !(state.inFlight() instanceof Changes)
+                && state.sent() + POLL_INTERVAL_NANOS <= time // rules out most clients cheaply
                 && (role(client) == Role.READER ? due(client, time) : blocked(state.sent(), client % nodes, time));
     }
 

@@ -222,12 +222,12 @@ public final class EtcdProvider
 
     /**
      * Uses more clients for the {@code store} workload: etcd batches concurrent requests, so throughput rises at the
-     * same CPU cost.
+     * same CPU cost. Some of them wait for a lock at any time, and add no load.
      */
     @Override
     public int defaultProcessesPerNode(Workload workload) {
         return workload instanceof StoreWorkload
-                ? 4 * workload.defaultProcessesPerNode()
+                ? 6 * workload.defaultProcessesPerNode()
                 : workload.defaultProcessesPerNode();
     }
 
