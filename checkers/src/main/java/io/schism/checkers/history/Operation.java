@@ -134,7 +134,8 @@ public record Operation(
      * is {@link #unsupported}.
      */
     public boolean unasked() {
-        return unsupported() || (type == Type.FAIL && errorKind() == ErrorKind.SKIPPED);
+        ErrorKind kind = type == Type.FAIL ? errorKind() : null;
+        return kind == ErrorKind.UNSUPPORTED || kind == ErrorKind.SKIPPED;
     }
 
     /** Returns whether this operation failed because the server does not implement it. */

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Classifies client operations for throughput, latency, unavailability and coverage. */
@@ -95,10 +94,19 @@ public enum OperationKind {
 
     private static boolean onlyReads(@Nullable Object txn) {
         if (txn instanceof Map<?, ?> branches) {
-            return Stream.of(branches.get("then"), branches.get("else"))
-                    .allMatch(branch -> branch == null || onlyReads(branch));
+            Object then = branches.get("then");
+            Object otherwise = branches.get("else");
+            return (then == null || onlyReads(then)) && (otherwise == null || onlyReads(otherwise));
         }
-        return txn instanceof List<?> steps && steps.stream().allMatch(OperationKind::isReadStep);
+        if (!(txn instanceof List<?> steps)) {
+            return false;
+        }
+        for (Object step : steps) {
+            if (!isReadStep(step)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isReadStep(@Nullable Object step) {

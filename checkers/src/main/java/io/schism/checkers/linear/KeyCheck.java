@@ -60,18 +60,21 @@ final class KeyCheck {
      * What the keys of one check have in common.
      *
      * @param windowCalls the maximum number of new calls in a window
-     * @param frontiers a thread-safe pool of frontiers without pending calls, which most retired keys can share
+     * @param frontiers a thread-safe pool of frontiers without pending calls, by their states; most retired keys can
+     *     share them
      */
-    record Shared(Object initial, int windowCalls, Map<Frontier, Frontier> frontiers) {
+    record Shared(Object initial, int windowCalls, Map<List<Object>, Frontier> frontiers) {
         private static final int MAX_POOLED = 1024;
 
         Frontier pooled(Frontier frontier) {
             if (!frontier.pending().isEmpty()) {
                 return frontier;
             }
-            return frontiers.size() < MAX_POOLED
-                    ? frontiers.computeIfAbsent(frontier, same -> same)
-                    : frontiers.getOrDefault(frontier, frontier);
+            List<Object> states = new ArrayList<>();
+            frontier.configurations().forEach(configuration -> states.add(configuration.state()));
+            Frontier known =
+                    frontiers.size() < MAX_POOLED ? frontiers.putIfAbsent(states, frontier) : frontiers.get(states);
+            return known == null ? frontier : known;
         }
     }
 

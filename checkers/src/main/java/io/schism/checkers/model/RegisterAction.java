@@ -1,10 +1,16 @@
 package io.schism.checkers.model;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An action on a register. The state is an {@link Optional} that is empty while the register is unset. */
+/**
+ * An action on a register. The state is an {@link Optional} that is empty while the register is unset.
+ *
+ * <p>Actions are interned by their hash code. The generated one would be the same for a read and a write of one value,
+ * so the common actions define their own.
+ */
 public sealed interface RegisterAction extends Action {
     @Override
     default boolean has(Object state, Object token) {
@@ -13,6 +19,16 @@ public sealed interface RegisterAction extends Action {
 
     /** A read that returned the given value, or null if the register was unset. */
     record Read(@Nullable Object value) implements RegisterAction {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Read that && Objects.equals(value, that.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return 3 * Objects.hashCode(value);
+        }
+
         @Override
         public boolean rulesOut(Object token) {
             return !token.equals(Optional.ofNullable(value));
@@ -36,6 +52,16 @@ public sealed interface RegisterAction extends Action {
 
     /** Sets the value unconditionally. */
     record Write(@Nullable Object value) implements RegisterAction {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Write that && Objects.equals(value, that.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return 3 * Objects.hashCode(value) + 1;
+        }
+
         @Override
         public boolean rulesOut(Object token) {
             return !token.equals(Optional.ofNullable(value));
@@ -69,6 +95,18 @@ public sealed interface RegisterAction extends Action {
 
     /** Replaces {@code from} with {@code to}. Legal only if the register holds {@code from}. */
     record CompareAndSet(@Nullable Object from, @Nullable Object to) implements RegisterAction {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof CompareAndSet that
+                    && Objects.equals(from, that.from)
+                    && Objects.equals(to, that.to);
+        }
+
+        @Override
+        public int hashCode() {
+            return 3 * (17 * Objects.hashCode(from) + Objects.hashCode(to)) + 2;
+        }
+
         @Override
         public boolean rulesOut(Object token) {
             return !token.equals(Optional.ofNullable(to));

@@ -26,13 +26,22 @@ final class HistoryProfile {
         }
         if (operation.type() == Operation.Type.INVOKE) {
             invocations++;
-            unfailed.computeIfAbsent(operation.f(), f -> new long[1])[0]++;
+            counter(operation.f())[0]++;
         } else if (operation.type() == Operation.Type.FAIL) {
-            unfailed.computeIfAbsent(operation.f(), f -> new long[1])[0]--;
+            counter(operation.f())[0]--;
         }
         if (guessing) {
             clues.accept(operation);
         }
+    }
+
+    private long[] counter(String f) {
+        long[] counter = unfailed.get(f);
+        if (counter == null) {
+            counter = new long[1];
+            unfailed.put(f, counter);
+        }
+        return counter;
     }
 
     /** Returns the number of client invocations. */
