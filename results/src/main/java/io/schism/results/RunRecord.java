@@ -67,6 +67,11 @@ public record RunRecord(
         return new RunRecord(info, history, faults, newResult, newNotes, roles, traffic, activity, resources);
     }
 
+    /** Returns a copy with another excerpt of the same run. */
+    public RunRecord withHistory(History excerpt) {
+        return new RunRecord(info, excerpt, faults, result, notes, roles, traffic, activity, resources);
+    }
+
     /**
      * Returns whether {@link #history} holds only the nemesis operations and the calls around the violations or, without
      * a violation, at the end of the run.

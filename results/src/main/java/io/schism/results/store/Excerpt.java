@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -23,7 +24,7 @@ public final class Excerpt {
     public static final int LEAD = 30_000;
 
     /** The number of operations on the other side of the first violation, and on each side of the others. */
-    private static final int MARGIN = 3_000;
+    public static final int MARGIN = 3_000;
 
     private static final int MAX_WINDOWS = 5;
 
@@ -37,7 +38,7 @@ public final class Excerpt {
      */
     public static History of(HistoryArchive archive, long size, List<Operation> nemesis, CheckResult result) {
         List<Long> violations =
-                evidence(result).flatMap(each -> index(each, size)).toList();
+                evidence(result).flatMap(each -> index(each, size).stream()).toList();
         NavigableMap<Long, Long> windows = new TreeMap<>();
         if (violations.isEmpty()) {
             windows.put(size - 2 * MARGIN, size);
@@ -51,6 +52,16 @@ public final class Excerpt {
             }
         }
         return read(archive, size, nemesis, windows);
+    }
+
+    /**
+     * Reads the {@value #LEAD} operations before an index and the {@value #MARGIN} after it.
+     *
+     * @param size the number of operations in the history
+     * @param nemesis the history's nemesis operations, which are all included
+     */
+    public static History around(HistoryArchive archive, long size, List<Operation> nemesis, long index) {
+        return read(archive, size, nemesis, new TreeMap<>(Map.of(index - LEAD, index + MARGIN)));
     }
 
     /** Reads the {@value #LEAD} operations before an index. */
@@ -101,11 +112,15 @@ public final class Excerpt {
         return Stream.concat(result.evidence().stream(), result.parts().stream().flatMap(Excerpt::evidence));
     }
 
-    /** Returns the index of the operation at which a violation became observable. */
-    private static Stream<Long> index(Evidence evidence, long size) {
+    /**
+     * Returns the index of the operation at which a violation became observable; empty if the evidence has none.
+     *
+     * @param size the number of operations in the history
+     */
+    public static Optional<Long> index(Evidence evidence, long size) {
         if (evidence.details().get("failing") instanceof Long failing && failing < size) {
-            return Stream.of(failing);
+            return Optional.of(failing);
         }
-        return evidence.operations().stream().map(Operation::index).max(Long::compare).stream();
+        return evidence.operations().stream().map(Operation::index).max(Long::compare);
     }
 }

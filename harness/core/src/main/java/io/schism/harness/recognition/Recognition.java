@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Formats;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
@@ -61,6 +62,7 @@ public final class Recognition {
     private final List<Checker> checkers;
     private final Budget budget;
     private final BudgetMeter meter;
+    private final Surroundings surroundings;
     private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
 
     private Recognition(RunRecord run, HistoryArchive archive, List<Checker> checkers, Budget budget) {
@@ -69,6 +71,7 @@ public final class Recognition {
         this.checkers = checkers;
         this.budget = budget;
         this.meter = BudgetMeter.start(budget);
+        this.surroundings = new Surroundings(run, archive);
     }
 
     /**
@@ -196,12 +199,13 @@ public final class Recognition {
     private List<Failure> attributeEach(Check part, List<Failure> totals, List<Recognizable> candidates) {
         List<Failure> failures = new ArrayList<>();
         for (Failure total : totals) {
-            List<Violation> violations = violations(run, part.result())
-                    .filter(violation -> violation.evidence().title().equals(total.anomaly()))
+            List<Evidence> violations = Failure.evidence(part.result())
+                    .filter(evidence -> evidence.title().equals(total.anomaly()))
                     .toList();
             Map<String, Failure> byBug = new LinkedHashMap<>();
-            for (Violation violation : violations) {
+            for (Evidence evidence : violations) {
                 meter.checkTime();
+                Violation violation = surroundings.of(evidence);
                 String bug = candidates.stream()
                         .filter(each -> each.signature()
                                 .symptom()
@@ -210,7 +214,7 @@ public final class Recognition {
                         .map(Recognizable::id)
                         .findFirst()
                         .orElse("");
-                String message = violation.evidence().message();
+                String message = evidence.message();
                 byBug.merge(bug, new Failure(total.checker(), total.anomaly(), bug, 1, message), Failure::plus);
             }
             long hidden = total.count() - violations.size();
@@ -356,13 +360,13 @@ public final class Recognition {
     }
 
     private Optional<String> missingInEach(Symptom symptom, Check part) {
-        List<Violation> violations = violations(run, part.result()).toList();
+        List<Evidence> violations = Failure.evidence(part.result()).toList();
         if (violations.isEmpty()) {
             return Optional.of("that bug does not explain the verdict of the " + part.checker() + " checker");
         }
-        for (Violation violation : violations) {
+        for (Evidence evidence : violations) {
             meter.checkTime();
-            Optional<String> missing = symptom.missingEvidence(violation, violations.size());
+            Optional<String> missing = symptom.missingEvidence(surroundings.of(evidence), violations.size());
             if (missing.isPresent()) {
                 return missing;
             }

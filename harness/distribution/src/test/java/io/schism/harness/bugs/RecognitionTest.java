@@ -31,6 +31,7 @@ import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.campaign.Baseline;
+import io.schism.results.store.Excerpt;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
 import io.schism.workloads.discovery.DiscoveryWorkload;
@@ -70,6 +71,8 @@ class RecognitionTest {
             role("n3", 22.1, Role.FOLLOWER, 3)));
     private Checker checker = Linearizable.builder(Models.named("cas-register")).build();
     private String workload = "register";
+    /** Whether the record holds only an excerpt of the history, like that of a long run. */
+    private boolean excerpt;
 
     @ParameterizedTest
     @CsvSource({
@@ -304,6 +307,24 @@ class RecognitionTest {
         assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
     }
 
+    /** The filler pushes the grant out of the excerpt. If it comes late, the excerpt is shorter than the TTL. */
+    @ParameterizedTest
+    @CsvSource({"12, etcd-leases-after-pause", "21.5, resembles etcd-leases-after-pause"})
+    void confirmsEarlyExpiryInALongRunIfTheExcerptSpansTheTtl(double fillerSecond, String expected) {
+        pauseAndExpireALeaseOfTheStore();
+        readRepeatedly(
+                fillerSecond, Excerpt.LEAD / 2, "get", Map.of("key", "b"), Map.of("at", 2L, "entries", List.of()));
+        excerpt = true;
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
+    private void readRepeatedly(double second, int count, String f, Object request, Object response) {
+        for (int i = 0; i < count; i++) {
+            call(null, 2, second, f, request, response);
+        }
+    }
+
     private void pauseAndExpireALeaseOfTheStore() {
         checker = new Replay();
         fault("pause", "");
@@ -528,9 +549,11 @@ class RecognitionTest {
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
         RunInfo info =
                 new RunInfo(workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), settings);
+        RunRecord run = new RunRecord(info, history, faults, result, List.of(), roles);
+        HistoryArchive archive = HistoryArchive.of(history);
         return Recognition.classify(
-                new RunRecord(info, history, faults, result, List.of(), roles),
-                HistoryArchive.of(history),
+                excerpt ? run.withHistory(Excerpt.of(archive, history.size(), List.of(), result)) : run,
+                archive,
                 KnownBugs.of(Plugins.installed().system(system)),
                 List.of(checker),
                 Budget.ofDefaults());

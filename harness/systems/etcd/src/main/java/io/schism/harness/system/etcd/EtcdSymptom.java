@@ -10,6 +10,7 @@ import io.schism.results.RunRecord;
 import io.schism.results.cluster.Cause;
 import io.schism.results.cluster.Cause.Rule;
 import io.schism.results.metrics.RecordedCall;
+import io.schism.results.timeline.EvidenceCalls;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -155,7 +156,8 @@ enum EtcdSymptom implements Symptom {
     }
 
     private static Optional<String> expiredLock(RunRecord run, Cause cause) {
-        List<RecordedCall> acquired = succeeded(run, Set.of("acquire")).toList();
+        List<RecordedCall> acquired = succeeded(RecordedCall.of(run.history()).stream(), Set.of("acquire"))
+                .toList();
         long requested = acquired.stream()
                 .filter(call -> end(call) == cause.from())
                 .mapToLong(EtcdSymptom::start)
@@ -189,7 +191,11 @@ enum EtcdSymptom implements Symptom {
         if (elected.isEmpty() || elected.stream().skip(1).anyMatch(time -> violation.time() - time < TAKEOVER)) {
             return Optional.of("the lease ended right after another election");
         }
-        List<RecordedCall> renewals = succeeded(run, Set.of("grant", "renew", "keep-alive"))
+        // A lease can be much older than the excerpt of a long run, but the evidence has its grant.
+        Stream<RecordedCall> shown = EvidenceCalls.of(violation.evidence().operations(), run.history()).stream();
+        List<RecordedCall> renewals = succeeded(
+                        Stream.concat(shown, RecordedCall.of(run.history()).stream()),
+                        Set.of("grant", "renew", "keep-alive"))
                 .filter(call -> end(call) < violation.time() && ofSameLease(call, violation))
                 .toList();
         Optional<RecordedCall> grant = renewals.stream()
@@ -199,6 +205,9 @@ enum EtcdSymptom implements Symptom {
             return Optional.of("the lease was not granted under the old leader");
         }
         long ttl = ttl(grant.get());
+        if (run.isExcerpt() && firstCall(run) > Math.max(start(grant.get()), violation.time() - ttl)) {
+            return Optional.of("the operations that were read again span less than the lease's TTL");
+        }
         return unless(
                 renewals.stream().noneMatch(call -> end(call) < cause.from() && start(call) + ttl > violation.time()),
                 "the lease had not expired by the old leader's clock");
@@ -231,10 +240,18 @@ enum EtcdSymptom implements Symptom {
         return run.roles().stream().filter(change -> change.role() == RoleChange.Role.LEADER);
     }
 
-    private static Stream<RecordedCall> succeeded(RunRecord run, Set<String> functions) {
-        return RecordedCall.of(run.history()).stream()
-                .filter(call -> call.outcome() == Operation.Type.OK
-                        && functions.contains(call.invocation().f()));
+    /** Returns the time of the first client operation in the record. */
+    private static long firstCall(RunRecord run) {
+        return run.history().operations().stream()
+                .filter(Operation::ofClient)
+                .mapToLong(Operation::time)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Stream<RecordedCall> succeeded(Stream<RecordedCall> calls, Set<String> functions) {
+        return calls.filter(call -> call.outcome() == Operation.Type.OK
+                && functions.contains(call.invocation().f()));
     }
 
     private static long start(RecordedCall call) {

@@ -1,0 +1,41 @@
+package io.schism.harness.recognition;
+
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.harness.bugs.Violation;
+import io.schism.results.RunRecord;
+import io.schism.results.store.Excerpt;
+
+/**
+ * Pairs each violation with the operations that led to it. The record of a long run holds little of what precedes any
+ * violation but the first, so those operations are read from the archive. One window is in memory at a time, and nearby
+ * violations share it. Not thread-safe.
+ */
+final class Surroundings {
+    private final RunRecord run;
+    private final HistoryArchive archive;
+    private RunRecord window;
+
+    /** The index of the violation for which the window was read, or -1. */
+    private long anchor = -1;
+
+    Surroundings(RunRecord run, HistoryArchive archive) {
+        this.run = run;
+        this.archive = archive;
+        this.window = run;
+    }
+
+    Violation of(Evidence evidence) {
+        long size = run.activity().size();
+        long index = Excerpt.index(evidence, size).orElse(-1L);
+        if (!run.isExcerpt() || index < 0) {
+            return new Violation(run, evidence);
+        }
+        if (anchor < 0 || Math.abs(index - anchor) > Excerpt.MARGIN / 2) {
+            anchor = index;
+            window =
+                    run.withHistory(Excerpt.around(archive, size, run.activity().nemesis(), index));
+        }
+        return new Violation(window, evidence);
+    }
+}
