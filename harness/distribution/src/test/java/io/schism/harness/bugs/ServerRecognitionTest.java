@@ -44,7 +44,7 @@ class ServerRecognitionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    put | {"key":"a","value":"z"} | {"at":2} | false | kine-lost-put
+                    put | {"key":"a","value":"z"} | {"at":2} | false | ''
                     txn | {"if":[["a","modified","=",2]],"then":[["put",{"key":"b","value":"y"}]]} | {"at":3,"succeeded":true,"answers":[{}]} | true | kine-txn-wrong-key
                     txn | {"if":[["a","modified","=",2]],"then":[["put",{"key":"a","value":"y","previous":true}]]} | {"at":3,"succeeded":true,"answers":[{}]} | true | kine-txn-prev-kv
                     txn | {"if":[["b","modified","=",0]],"then":[["delete",{"key":"b"}]]} | {"at":2,"succeeded":false} | false | kine-delete-missing-key
@@ -61,11 +61,13 @@ class ServerRecognitionTest {
                 .containsOnly(bug);
     }
 
-    @Test
-    void doesNotAssumeThatAnotherKineHasTheBugs() {
-        String lostPut = "1 invoke put {\"key\":\"a\",\"value\":\"z\"}\n1 ok put {\"at\":2}\n";
+    @ParameterizedTest
+    @CsvSource({"0.17.8, a, kine-lost-put", "0.17.8, b, ''", "0.17.9, a, ''"})
+    void labelsALostPutOnlyInTheAffectedReleaseAndIfItRacedOnItsKey(String version, String key, String bug) {
+        String lostPut = "1 invoke put {\"key\":\"" + key + "\",\"value\":\"z\"}\n";
 
-        assertThat(bugs("kine", Map.of("version", "0.17.9"), CREATED + lostPut)).containsOnly("");
+        assertThat(bugs("kine", Map.of("version", version), lostPut + CREATED + "1 ok put {\"at\":2}\n"))
+                .containsOnly(bug);
     }
 
     @ParameterizedTest

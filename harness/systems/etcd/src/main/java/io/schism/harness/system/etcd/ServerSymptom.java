@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ enum ServerSymptom implements Symptom {
     SKIPPED_BACKLOG("missed-events", "watches-diverged"),
     /** Anything that follows from losing the last revisions in a power failure. */
     ROLLBACK,
-    /** A put outside a transaction is acknowledged, and its value never appears. */
+    /** A put outside a transaction races with another write of its key, and its value never appears. */
     DROPPED_PUT("lost-write", "wrong-response", "write-out-of-order", "revision-used-twice"),
     /** Progress, or a response that changed nothing, has an old revision. */
     OLD_CURRENT_REVISION("progress-stuck", "stale-read", "wrong-response"),
@@ -86,7 +87,9 @@ enum ServerSymptom implements Symptom {
             case SKIPPED_BACKLOG -> followsFullBatch(violation);
             case ROLLBACK -> followsRollback(violation);
             case DROPPED_PUT ->
-                request instanceof Put put && (anomaly.equals("lost-write") || !delivered(put, violation));
+                request instanceof Put put
+                        && (anomaly.equals("lost-write") || !delivered(put, violation))
+                        && racesWithAWrite(call.orElseThrow(), put.key(), violation);
             case OLD_CURRENT_REVISION ->
                 anomaly.equals("progress-stuck")
                         || (anomaly.equals("stale-read") && request instanceof Compact)
@@ -171,20 +174,41 @@ enum ServerSymptom implements Symptom {
                 .filter(txn -> txn.then().size() <= 2);
     }
 
+    /** Returns whether another request that may write the key was in flight, or indeterminate, during the call. */
+    private static boolean racesWithAWrite(RecordedCall call, String key, Violation violation) {
+        long start = call.invocation().index();
+        long end = Objects.requireNonNull(call.completion()).index();
+        return RecordedCall.of(violation.run().history()).stream()
+                .filter(other -> other.invocation().index() != start
+                        && other.invocation().index() < end)
+                .filter(other -> other.completion() == null
+                        || other.outcome() == Operation.Type.INFO
+                        || other.completion().index() > start)
+                .map(other -> request(other.invocation()))
+                .anyMatch(other ->
+                        other != null && !other.readOnly() && keys(other).anyMatch(range -> range.contains(key)));
+    }
+
     private static boolean succeeded(RecordedCall call) {
         return call.completion() != null
                 && call.completion().value() instanceof Map<?, ?> response
                 && Boolean.TRUE.equals(response.get("succeeded"));
     }
 
-    private static Stream<KeyRange> keys(Txn txn) {
-        Stream<KeyRange> steps = Stream.concat(txn.then().stream(), txn.otherwise().stream())
-                .flatMap(step -> step instanceof Put put
-                        ? Stream.of(KeyRange.one(put.key()))
-                        : step instanceof Delete delete
-                                ? Stream.of(delete.keys())
-                                : step instanceof Get get ? Stream.of(get.keys()) : Stream.empty());
-        return Stream.concat(txn.comparisons().stream().map(Comparison::keys), steps);
+    /** Returns the keys that a request names. */
+    private static Stream<KeyRange> keys(StoreRequest request) {
+        if (request instanceof Txn txn) {
+            return Stream.concat(
+                    txn.comparisons().stream().map(Comparison::keys),
+                    Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(ServerSymptom::keys));
+        }
+        if (request instanceof Put put) {
+            return Stream.of(KeyRange.one(put.key()));
+        }
+        if (request instanceof Delete delete) {
+            return Stream.of(delete.keys());
+        }
+        return request instanceof Get get ? Stream.of(get.keys()) : Stream.empty();
     }
 
     private static boolean guardsAbsence(Txn txn) {
