@@ -18,7 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * Checks that the generated documentation is up to date. With {@code -Dpages=write} (see {@code .ci/docs}), regenerates
+ * Checks that the generated documentation is up to date. With {@code -Dpages=write} (see {@code scripts/generate-docs}), regenerates
  * it first.
  */
 class ReferencePageTest {
@@ -38,7 +38,7 @@ class ReferencePageTest {
     @MethodSource("files")
     void isUpToDate(String file) throws IOException {
         assertThat(DOCS.resolve(file))
-                .as("docs/%s is out of date: run .ci/docs", file)
+                .as("docs/%s is out of date: run scripts/generate-docs", file)
                 .exists()
                 .content()
                 .isEqualTo(PAGES.get(file));

@@ -2,7 +2,7 @@ package io.schism.harness.reference;
 
 import java.util.function.Supplier;
 
-/** A page of {@code docs/reference}, which {@code .ci/docs} generates from the code. */
+/** A page of {@code docs/reference}, which {@code scripts/generate-docs} generates from the code. */
 public enum ReferencePage {
     /** The workloads and the guarantees that they check. */
     WORKLOADS("workloads.md", WorkloadPage::text),
@@ -16,7 +16,7 @@ public enum ReferencePage {
     ELECTIONS("elections.md", ElectionPage::text);
 
     /** The header of every generated page. */
-    public static final String HEADER = "<!-- Written by .ci/docs; do not edit. -->\n\n";
+    public static final String HEADER = "<!-- Written by scripts/generate-docs; do not edit. -->\n\n";
 
     private final String file;
 
