@@ -10,14 +10,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The evidence for a verdict, limited to a readable amount that fits in a 2 MB page.
+ * The evidence for a verdict, limited to a readable amount.
  *
  * @param sections the sections shown
  * @param omittedNote a sentence that counts the omitted evidence; empty if there is none
  * @param drawings the timeline data, by id
  */
 record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Object> drawings) {
-    private static final int MAX_SECTIONS = 12;
+    static final int MAX_SECTIONS = 12;
+
     private static final int MAX_PER_ANOMALY = 3;
     private static final int MAX_IMAGE_BYTES = 700_000;
 
@@ -37,6 +38,10 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
     }
 
     static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context) {
+        return of(result, context, MAX_SECTIONS);
+    }
+
+    static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context, int maxSections) {
         Map<String, Object> drawings = new LinkedHashMap<>();
         List<EvidenceSection> sections = new ArrayList<>();
         Map<String, Integer> shown = new LinkedHashMap<>();
@@ -47,7 +52,7 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
             int before = shown.merge(kind, 1, Integer::sum);
             String drawing = found.evidence().drawing();
             int size = drawing == null ? 0 : drawing.length() / 3 * 4;
-            if (sections.size() >= MAX_SECTIONS || before > MAX_PER_ANOMALY || images + size > MAX_IMAGE_BYTES) {
+            if (sections.size() >= maxSections || before > MAX_PER_ANOMALY || images + size > MAX_IMAGE_BYTES) {
                 omitted++;
                 continue;
             }

@@ -55,12 +55,27 @@ public final class Report {
     public static String html(RunRecord run, RunDirectory directory, LogFormat logFormat) {
         String path = directory.path().toString();
         Optional<BugLabel> bug = directory.readBugLabel();
-        String html = html(run, path, bug, logs(run, directory, logFormat, MAX_LOG_BYTES));
+        MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
+        String html = html(run, path, bug, logs, EvidenceSections.MAX_SECTIONS);
         if (bytes(html) <= MAX_BYTES) {
             return html;
         }
-        long room = MAX_BYTES - LOG_MARKUP_BYTES - bytes(html(run, path, bug, MergedLog.EMPTY));
-        return html(run, path, bug, logs(run, directory, logFormat, room));
+        Fitted bare = withoutLogs(run, path, bug);
+        long room = Math.min(MAX_LOG_BYTES, MAX_BYTES - LOG_MARKUP_BYTES - bytes(bare.html()));
+        return room <= 0 ? bare.html() : html(run, path, bug, logs(run, directory, logFormat, room), bare.sections());
+    }
+
+    /** A page, and the maximum number of evidence sections with which it was rendered. */
+    private record Fitted(String html, int sections) {}
+
+    /** Renders the page without node logs, and halves the evidence until it fits. Large values can fill a page. */
+    private static Fitted withoutLogs(RunRecord run, String directory, Optional<BugLabel> bug) {
+        for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
+            String html = html(run, directory, bug, MergedLog.EMPTY, sections);
+            if (bytes(html) <= MAX_BYTES || sections == 0) {
+                return new Fitted(html, sections);
+            }
+        }
     }
 
     /**
@@ -69,7 +84,7 @@ public final class Report {
      * @param directory the run directory, as the user typed it
      */
     public static String html(RunRecord run, String directory) {
-        return html(run, directory, Optional.empty(), MergedLog.EMPTY);
+        return withoutLogs(run, directory, Optional.empty()).html();
     }
 
     private static int bytes(String html) {
@@ -96,7 +111,8 @@ public final class Report {
         return MergedLog.read(directory.path(), origin, format, moments, maxBytes);
     }
 
-    private static String html(RunRecord run, String directory, Optional<BugLabel> label, MergedLog logs) {
+    private static String html(
+            RunRecord run, String directory, Optional<BugLabel> label, MergedLog logs, int maxSections) {
         RunInfo info = run.info();
         RunMetrics metrics = run.activity().metrics();
         AvailabilityMetrics availability = AvailabilityMetrics.of(run);
@@ -104,7 +120,9 @@ public final class Report {
         ChartData charts = new ChartData(run.activity().series());
         NodeRecovery serving = new NodeRecovery(run);
         EvidenceSections evidence = EvidenceSections.of(
-                run.result(), new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS));
+                run.result(),
+                new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS),
+                maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Headline headline = Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGap());
         // The stored label does not apply if the history was checked again with another result.

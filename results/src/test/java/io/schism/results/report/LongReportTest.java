@@ -3,6 +3,7 @@ package io.schism.results.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -17,7 +18,10 @@ import io.schism.results.metrics.Activity;
 import io.schism.results.metrics.RecordedCall.Ending;
 import io.schism.results.metrics.TimeSeries;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Reports on a run of eight hours with 10,000 faults. */
@@ -36,6 +40,28 @@ class LongReportTest {
         assertThat(html.contains("could not heal")).as("an early problem").isTrue();
         assertThat(html.contains("40,000 operations")).isTrue();
         assertThat(html.contains("Steady growth of memory")).isTrue();
+    }
+
+    @Test
+    void omitsEvidenceThatWouldExceedFiveMegabytes() {
+        List<List<Object>> writes = Collections.nCopies(12, List.of("w", 1L, "x".repeat(190)));
+        List<Operation> operations = new ArrayList<>();
+        for (long index = 0; index < 300; index++) {
+            operations.add(
+                    new Operation(index, index, 0, index % 2 == 0 ? Type.INVOKE : Type.OK, "txn", null, writes, null));
+        }
+        List<Evidence> evidence = IntStream.range(0, 12)
+                .mapToObj(i -> new Evidence("anomaly-" + i, "Wrong.", "Wrong.", operations, Map.of(), null))
+                .toList();
+        CheckResult result = CheckResult.invalid("large", "Wrong.", Map.of(), evidence);
+
+        String html = Report.html(
+                new RunRecord(SampleRuns.info(), History.of(operations), List.of(), result, List.of(), List.of()),
+                "runs/register/latest");
+
+        assertThat(html.length()).isLessThan(5_000_000);
+        assertThat(html.contains("evidence-section-1")).isTrue();
+        assertThat(html.contains("of evidence are not shown; see verdict.json")).isTrue();
     }
 
     @Test
