@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A harness failure or a partially injected fault is recorded some time after it began, so the checkers may already
  * have consumed operations from after this <em>cutoff</em>. A violation then counts only if it is found again in the
- * operations before the cutoff, which are read from the archive. This is the only case in which {@link #finish} can
- * retract a violation that {@link #violated} has reported.
+ * operations before the cutoff, which are read from the archive. {@link #finish} can therefore retract a
+ * violation that {@link #violated} has reported.
  */
 public final class CombinedCheck implements IncrementalCheck {
     static final long NO_CUTOFF = Long.MAX_VALUE;
@@ -90,12 +90,35 @@ public final class CombinedCheck implements IncrementalCheck {
         return names;
     }
 
-    /** Returns the names of the checkers that have crashed, so that the verdict can no longer be valid. */
+    @Override
+    public Unchecked unchecked() {
+        return new Unchecked(
+                parts.stream().anyMatch(Part::abandoned),
+                parts.stream()
+                        .filter(Part::defers)
+                        .flatMap(part -> part.unchecked.deferred().stream())
+                        .toList());
+    }
+
+    /**
+     * Returns the names of the checkers that will never check some of the operations: they have crashed or given up,
+     * what they deferred has been deleted, or the cutoff has passed. Call {@link #violatedCheckers} first.
+     */
     public List<String> failedCheckers() {
         return parts.stream()
-                .filter(part -> part.failure != null)
+                .filter(part -> part.abandoned() || cutoff != NO_CUTOFF)
                 .map(part -> part.checker.name())
                 .toList();
+    }
+
+    /**
+     * Returns the names of the checkers that check all or some of the operations only at the end. Call
+     * {@link #violatedCheckers} first.
+     */
+    public List<String> deferredCheckers() {
+        List<String> names = new ArrayList<>(buffering());
+        parts.stream().filter(Part::defers).forEach(part -> names.add(part.checker.name()));
+        return names;
     }
 
     @Override
@@ -245,6 +268,8 @@ public final class CombinedCheck implements IncrementalCheck {
         /** The time of the last operation that had been consumed when a violation was first reported. */
         private long violatedAt = Long.MAX_VALUE;
 
+        private Unchecked unchecked = Unchecked.NOTHING;
+
         Part(IncrementalChecker checker) {
             this.checker = checker;
             try {
@@ -266,12 +291,26 @@ public final class CombinedCheck implements IncrementalCheck {
 
         void poll() {
             try {
-                if (check != null && violatedAt == Long.MAX_VALUE && check.violated()) {
-                    violatedAt = latestTime;
+                IncrementalCheck running = check;
+                if (running != null) {
+                    // A checker withdraws a violation if an operation breaks one of its assumptions.
+                    boolean violated = running.violated();
+                    violatedAt = violated ? Math.min(violatedAt, latestTime) : Long.MAX_VALUE;
+                    unchecked = violated ? Unchecked.NOTHING : running.unchecked();
                 }
             } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
                 fail(e);
             }
+        }
+
+        boolean abandoned() {
+            return failure != null
+                    || unchecked.abandoned()
+                    || unchecked.deferred().stream().anyMatch(range -> archive.deleted(range.from()));
+        }
+
+        boolean defers() {
+            return failure == null && unchecked.deferred().stream().anyMatch(range -> !archive.deleted(range.from()));
         }
 
         private void fail(Throwable cause) {

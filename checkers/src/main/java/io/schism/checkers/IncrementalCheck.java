@@ -25,6 +25,14 @@ public interface IncrementalCheck {
      */
     boolean violated();
 
+    /**
+     * Returns what the check had skipped when {@link #violated} was last called, or later. A check that gives up or
+     * postpones work without throwing must say so here, and a wrapper must forward the call. Does not affect the result.
+     */
+    default Unchecked unchecked() {
+        return Unchecked.NOTHING;
+    }
+
     /** Ends the history and returns the result. Operations that are still pending are indeterminate. Call once. */
     CheckResult finish();
 

@@ -69,6 +69,11 @@ public abstract class PairedCheck implements IncrementalCheck {
     }
 
     @Override
+    public final Unchecked unchecked() {
+        return findings.inconclusive() ? Unchecked.ABANDONED : Unchecked.NOTHING;
+    }
+
+    @Override
     public final CheckResult finish() {
         while (!held.isEmpty()) {
             release();

@@ -140,6 +140,11 @@ public final class ViolationCollector {
         return (marked || !counts.isEmpty()) && undecidable == null && unsupported == null;
     }
 
+    /** Returns whether an operation has ruled out a valid result, without making it invalid. */
+    public boolean inconclusive() {
+        return !violated() && (malformed != null || undecidable != null || marked || !counts.isEmpty());
+    }
+
     /** Returns whether the next violation of an anomaly would be kept as evidence, rather than only counted. */
     public boolean keepsEvidence(String title) {
         return count(title) < evidencePerAnomaly;

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests how one history is fed to several checkers. */
@@ -49,6 +52,50 @@ class CombinedCheckTest {
         assertThat(check.finish().parts())
                 .extracting(CheckResult::verdict)
                 .containsExactly(Verdict.UNKNOWN, Verdict.VALID);
+    }
+
+    @Test
+    void namesCheckerThatDefersAsFailedOnlyOnceItsOperationsAreDeleted() {
+        AtomicBoolean deleted = new AtomicBoolean();
+        CombinedCheck check = feed(Lines.history("0 invoke defer @1"), new HistoryArchive() {
+            @Override
+            public void read(long from, long to, Consumer<Operation> consumer) {}
+
+            @Override
+            public boolean deleted(long index) {
+                return deleted.get();
+            }
+        });
+        assertThat(check.deferredCheckers()).containsExactly("forbidding");
+        assertThat(check.unchecked().deferred()).containsExactly(new Unchecked.Range(0, 1));
+        assertThat(check.failedCheckers()).isEmpty();
+
+        deleted.set(true);
+
+        assertThat(check.failedCheckers()).containsExactly("forbidding");
+        assertThat(check.unchecked()).isEqualTo(Unchecked.ABANDONED);
+    }
+
+    @Test
+    void namesCheckerThatHasGivenUpWithoutThrowing() {
+        History history = Lines.history("0 invoke write 1 @1\n0 ok write 1 @2");
+        CombinedCheck check = start(HistoryArchive.of(history), new Forbidding(), new UndecidedAtOnce());
+        history.operations().forEach(check::accept);
+
+        assertThat(check.violated()).isFalse();
+        assertThat(check.failedCheckers()).containsExactly("undecided");
+    }
+
+    @Test
+    void namesAllCheckersAfterTheCutoff() {
+        History history = withFailureSince(25);
+        assertThat(feed(history, HistoryArchive.of(history)).failedCheckers()).containsExactly("forbidding");
+    }
+
+    @Test
+    void withdrawsViolationThatItsCheckerWithdraws() {
+        History history = Lines.history("0 invoke forbidden @1\n1 invoke excuse @2");
+        assertThat(feed(history, HistoryArchive.of(history)).violated()).isFalse();
     }
 
     /** The checker dates its violation at time 0, so only checking again shows that it depends on later operations. */
@@ -117,7 +164,30 @@ class CombinedCheckTest {
         }
     }
 
-    /** Reports an operation named {@code forbidden} as a violation, and throws on one named {@code crash}. */
+    /** Finds every operation undecidable. */
+    private record UndecidedAtOnce() implements IncrementalChecker {
+        @Override
+        public String name() {
+            return "undecided";
+        }
+
+        @Override
+        public IncrementalCheck start(Budget budget, HistoryArchive archive) {
+            return new PairedCheck(new ViolationCollector(name())) {
+                @Override
+                protected void step(Operation operation, OperationPair call) {
+                    findings.undecidable(operation, "too hard");
+                }
+
+                @Override
+                protected CheckResult result() {
+                    return findings.result(Map.of(), null, "fine");
+                }
+            };
+        }
+    }
+
+    /** Reports an operation named {@code forbidden} until an {@code excuse}; obeys {@code crash} and {@code defer}. */
     private record Forbidding() implements IncrementalChecker {
         @Override
         public String name() {
@@ -128,6 +198,7 @@ class CombinedCheckTest {
         public IncrementalCheck start(Budget budget, HistoryArchive archive) {
             return new IncrementalCheck() {
                 private boolean seen;
+                private boolean defers;
 
                 @Override
                 public void accept(Operation operation) {
@@ -135,6 +206,13 @@ class CombinedCheckTest {
                         throw new IllegalStateException("crash");
                     }
                     seen |= operation.f().equals("forbidden");
+                    seen &= !operation.f().equals("excuse");
+                    defers |= operation.f().equals("defer");
+                }
+
+                @Override
+                public Unchecked unchecked() {
+                    return defers ? new Unchecked(false, List.of(new Unchecked.Range(0, 1))) : Unchecked.NOTHING;
                 }
 
                 @Override

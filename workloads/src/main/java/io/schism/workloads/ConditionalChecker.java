@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -54,6 +55,11 @@ public record ConditionalChecker(Predicate<Operation> recorded, Checker checker)
                 @Override
                 public boolean violated() {
                     return applies && check.violated();
+                }
+
+                @Override
+                public Unchecked unchecked() {
+                    return applies ? check.unchecked() : Unchecked.NOTHING;
                 }
 
                 @Override

@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.PairedCheck;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationPair;
@@ -188,6 +189,11 @@ abstract class ApplicationCheck<S> implements IncrementalCheck {
     @Override
     public final boolean violated() {
         return paired.violated();
+    }
+
+    @Override
+    public final Unchecked unchecked() {
+        return paired.unchecked();
     }
 
     @Override

@@ -21,6 +21,11 @@ public interface HistoryArchive {
      */
     void read(long from, long to, Consumer<Operation> consumer);
 
+    /** Returns whether the operation with this index is known to have been deleted. Does not block. */
+    default boolean deleted(long index) {
+        return false;
+    }
+
     /** Returns the operations with the given indexes, by index. Those that have been deleted are missing. */
     default Map<Long, Operation> operations(Collection<Long> indexes) {
         // Reading through a short gap is cheaper than starting another read.

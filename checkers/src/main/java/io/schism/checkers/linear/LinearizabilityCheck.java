@@ -6,6 +6,7 @@ import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Formats;
 import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
@@ -24,9 +25,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,8 @@ final class LinearizabilityCheck implements IncrementalCheck {
     private final Map<@Nullable Object, KeyCheck> keys = new HashMap<>();
     private final List<KeyCheck> queue = new ArrayList<>();
     private final List<KeyCheck> unreported = new ArrayList<>();
+    private final Set<KeyCheck> deferredKeys = new LinkedHashSet<>();
+    private boolean undecided;
     private int batched;
     private boolean succeeded;
     private boolean violated;
@@ -141,6 +146,16 @@ final class LinearizabilityCheck implements IncrementalCheck {
         return violated;
     }
 
+    @Override
+    public Unchecked unchecked() {
+        return new Unchecked(
+                undecided,
+                deferredKeys.stream()
+                        .filter(key -> key.is(Status.DEFERRED))
+                        .map(key -> new Unchecked.Range(key.firstIndex, key.lastIndex + 1))
+                        .toList());
+    }
+
     /** Advances every key that has new calls, up to its oldest open invocation. */
     private void advance(boolean probe) {
         Map<@Nullable Object, List<Pending>> openByKey = new HashMap<>();
@@ -167,7 +182,10 @@ final class LinearizabilityCheck implements IncrementalCheck {
             key.queued = false;
             if (key.is(Status.INVALID) && unreported.size() < MAX_LISTED_KEYS) {
                 unreported.add(key);
+            } else if (key.is(Status.DEFERRED)) {
+                deferredKeys.add(key);
             }
+            undecided |= key.problem() != null;
         }
         queue.clear();
         batch.clear();

@@ -8,13 +8,17 @@ import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.Writes.Attempt;
 import io.schism.checkers.replay.Writes.Match;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class ChangeSources {
     private static final int WORK_PER_EXECUTION = 64;
     private static final String UNEXPECTED = "unexpected-write";
+    private static final String WRITER_UNKNOWN = "which no request can have written then; a request that failed or"
+            + " had already been applied may be in the deleted part of the history";
+
+    /**
+     * The age at which an early expiration is announced. A clock fault that explains it is recorded only when its
+     * injection has ended, which may take 30 s.
+     */
+    private static final long ANNOUNCEMENT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(35);
 
     private final ChangeLog log;
     private final Writes writes;
@@ -34,7 +46,7 @@ final class ChangeSources {
     private long attributed;
 
     /** The expirations that may turn out to be early when all terms and faults are known. */
-    private final List<Suspect> suspects = new ArrayList<>();
+    private final Queue<Suspect> suspects = new ArrayDeque<>();
 
     /** The number of further expirations that are early unless a clock fault is recorded. */
     private long omittedSuspects;
@@ -165,32 +177,47 @@ final class ChangeSources {
         }
     }
 
-    /** Finds the writers of the {@link #orphans} in the archive, and reports them. Call once, at the end. */
-    void reportOrphans(HistoryArchive archive, long end) {
+    /**
+     * Finds the writers of the {@link #orphans} in the archive, and reports them. Call once, at the end.
+     *
+     * @param operations the number of operations before the index {@code end}, including deleted ones
+     */
+    void reportOrphans(HistoryArchive archive, long end, long operations) {
         if (orphans.isEmpty()) {
             return;
         }
         Set<String> wanted = new HashSet<>();
         orphans.forEach(orphan -> wanted.add(orphan.change.value()));
         Map<String, Call> writers = new HashMap<>();
+        LongAdder stored = new LongAdder();
+        HistoryArchive counting =
+                (from, to, consumer) -> archive.read(from, to, consumer.andThen(operation -> stored.increment()));
         Call.reread(
-                archive,
+                counting,
                 end,
                 (call, completion) -> Writes.values(call.request())
                         .filter(wanted::contains)
                         .forEach(value -> writers.putIfAbsent(value, call)));
         for (Orphan orphan : orphans) {
-            violations.add(misplaced(orphan.revision, orphan.change, writers.get(orphan.change.value())));
+            Call writer = writers.get(orphan.change.value());
+            violations.add(
+                    writer == null && stored.sum() < operations
+                            ? unexpected(orphan.revision, orphan.change, WRITER_UNKNOWN)
+                            : misplaced(orphan.revision, orphan.change, writer));
         }
+    }
+
+    private static PendingViolation unexpected(Revision revision, Entry change, String clause) {
+        String message = "Unexpected write at revision " + revision.number() + ": "
+                + revision.describeDelivery(List.of(change)) + ", " + clause;
+        return PendingViolation.ofChange(UNEXPECTED, revision, message, change);
     }
 
     /** Describes a put that its writer, if there is one, cannot have made at this revision. */
     private static PendingViolation misplaced(Revision revision, Entry change, @Nullable Call writer) {
         long number = revision.number();
         if (writer == null) {
-            String message = "Unexpected write at revision " + number + ": "
-                    + revision.describeDelivery(List.of(change)) + ", which no client wrote";
-            return PendingViolation.ofChange(UNEXPECTED, revision, message, change);
+            return unexpected(revision, change, "which no client wrote");
         }
         String title = "write-applied-twice";
         String message;
@@ -294,17 +321,38 @@ final class ChangeSources {
     }
 
     private void suspect(Suspect suspect) {
-        boolean certain = suspect.candidates.isEmpty() && !suspect.forgotten && leases.early(suspect.expiry) > 0;
-        if (certain && certainSuspects++ >= violations.evidencePerAnomaly()) {
+        if (certain(suspect) && certainSuspects++ >= violations.evidencePerAnomaly()) {
             omittedSuspects++;
         } else {
             suspects.add(suspect);
         }
     }
 
-    /** Reports the leases that expired early. Call once, at the end. */
+    /** Returns whether an expiration is early unless a clock fault is recorded. */
+    private boolean certain(Suspect suspect) {
+        return suspect.candidates.isEmpty() && !suspect.forgotten && leases.early(suspect.expiry) > 0;
+    }
+
+    private boolean announced(Suspect suspect, long now) {
+        return now - suspect.expiry.revision().delivery().completion().time() >= ANNOUNCEMENT_DELAY_NANOS
+                && certain(suspect);
+    }
+
+    /** Returns whether a lease expired early, so long ago that a clock fault at that time would be known by now. */
+    boolean expiredEarly(long now) {
+        return suspects.stream().anyMatch(suspect -> announced(suspect, now));
+    }
+
+    /** Reports what {@link #expiredEarly} has announced, if the pass stopped before {@link #checkEarlyExpiries}. */
+    void reportAnnouncedExpiries(long now) {
+        suspects.removeIf(suspect -> !announced(suspect, now));
+        checkEarlyExpiries();
+    }
+
+    /** Reports the leases that expired early, and forgets them. Call at the end. */
     void checkEarlyExpiries() {
-        for (Suspect suspect : suspects) {
+        while (!suspects.isEmpty()) {
+            Suspect suspect = suspects.remove();
             Revision revision = suspect.expiry.revision();
             if (leases.early(suspect.expiry) == 0) {
                 continue;

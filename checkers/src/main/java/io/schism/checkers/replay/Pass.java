@@ -5,6 +5,7 @@ import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Formats;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
@@ -127,13 +128,15 @@ final class Pass {
         operations++;
         index = operation.index();
         now = Math.max(now, operation.time());
+        if (!operation.ofClient()) {
+            leases.fault(operation); // even without budget, because a clock fault retracts early expirations
+        }
         if (budgetError != null) {
             return;
         }
         try {
             meter.work(WORK_PER_OPERATION);
             if (!operation.ofClient()) {
-                leases.fault(operation);
                 stuckWatches.fault();
                 beforePowerFailure = powerFailures.fault(operation) ? knownFrom : beforePowerFailure;
             } else if (operation.type() == Operation.Type.INVOKE) {
@@ -154,7 +157,14 @@ final class Pass {
     }
 
     boolean violated() {
-        return violations.violated();
+        return violations.violated() || sources.expiredEarly(now);
+    }
+
+    Unchecked unchecked() {
+        if (needsLargerWindow()) {
+            return new Unchecked(false, List.of(new Unchecked.Range(0, Long.MAX_VALUE)));
+        }
+        return budgetError != null || violations.inconclusive() ? Unchecked.ABANDONED : Unchecked.NOTHING;
     }
 
     /** Returns the limit that this pass has exceeded, after which it ignores further operations, or null. */
@@ -424,8 +434,9 @@ final class Pass {
         } catch (BudgetExceededException e) {
             budgetError = e.getMessage();
         }
+        sources.reportAnnouncedExpiries(now);
         log.reportDisputes();
-        sources.reportOrphans(archive, endIndex());
+        sources.reportOrphans(archive, endIndex(), operations);
         leases.reportRepeatedGrants(archive, endIndex());
         return result(violations.report(log, archive, this::checkGap));
     }

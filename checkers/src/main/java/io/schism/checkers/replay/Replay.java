@@ -39,8 +39,8 @@ import java.time.Duration;
  * with the requests of that period, and 8 bytes for each older lease, lock key and indeterminate put. If a response
  * needs anything older, the history is checked again from the archive with a larger window, and the verdict is unknown
  * if the budget does not allow that. A violation is certain about 2 s after watches have delivered its revision, or
- * when the writes in flight at that time have completed. The timing of leases and the responses after a gap are checked
- * only at the end. Immutable.
+ * when the writes in flight at that time have completed. An early expiration is reported after 35 s, and withdrawn if
+ * a clock fault follows. Overdue leases and the responses after a gap are checked only at the end. Immutable.
  */
 public final class Replay implements IncrementalChecker {
     /** The grace period: a lease is overdue only after twice its TTL plus this duration. */

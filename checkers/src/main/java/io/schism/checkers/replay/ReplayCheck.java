@@ -5,6 +5,7 @@ import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -43,6 +44,11 @@ final class ReplayCheck implements IncrementalCheck {
     @Override
     public boolean violated() {
         return pass.violated();
+    }
+
+    @Override
+    public Unchecked unchecked() {
+        return pass.unchecked();
     }
 
     @Override

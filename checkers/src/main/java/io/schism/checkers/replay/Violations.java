@@ -64,6 +64,11 @@ final class Violations {
         collector.malformed(operation, problem);
     }
 
+    /** Returns whether a malformed operation has ruled out a valid result. */
+    boolean inconclusive() {
+        return collector.inconclusive();
+    }
+
     /** Records that a check was skipped because it needs something that has left the window. */
     void miss(String what) {
         if (missed == null) {

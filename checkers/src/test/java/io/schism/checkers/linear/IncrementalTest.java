@@ -8,6 +8,7 @@ import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Lines;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
@@ -196,6 +197,28 @@ class IncrementalTest {
                 script.feed(checker, BUDGET, (from, to, consumer) -> {}).finish();
         assertThat(truncated.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(truncated.reason()).endsWith("the oldest operations are no longer stored");
+    }
+
+    @Test
+    void saysWhichOperationsItDefersOrAbandons() {
+        Linearizable checker = Linearizable.of(Models.named("kv"));
+        Script script = new Script().call("other", "write", "v", Type.OK);
+        for (int i = 0; i < 100; i++) {
+            script.call("k", "write", "v" + i, Type.OK);
+        }
+        assertThat(unchecked(script, checker)).isEqualTo(Unchecked.NOTHING);
+
+        script.call("k", "append", "!", Type.OK);
+        assertThat(unchecked(script, checker)).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(2, 204))));
+
+        script.call("k", "unsupported", null, Type.OK);
+        assertThat(unchecked(script, checker)).isEqualTo(Unchecked.ABANDONED);
+    }
+
+    private static Unchecked unchecked(Script script, Linearizable checker) {
+        IncrementalCheck check = script.feed(checker, BUDGET, script.archive());
+        assertThat(check.violated()).isFalse();
+        return check.unchecked();
     }
 
     @Test

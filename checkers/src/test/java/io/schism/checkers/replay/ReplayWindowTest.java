@@ -6,6 +6,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Lines;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
@@ -122,6 +123,88 @@ class ReplayWindowTest {
             assertThat(evidence.title()).isEqualTo(anomaly);
             assertThat(evidence.operations()).hasSize(operations).allMatch(Operation::ofClient);
         });
+    }
+
+    @Test
+    void doesNotClaimThatNoClientWroteAValueIfItsWriterMayBeDeleted() {
+        History history = longAfter("""
+                -1 invoke put {"key":"z","value":"old"}
+                -1 fail put null
+                """, """
+                -2 invoke changes {"from":NEXT}
+                -2 ok changes {"at":NEXT,"changes":[["z",NEXT,"old",1,NEXT]]}
+                """);
+        IncrementalCheck check = new Replay(SMALL)
+                .start(
+                        Budget.ofDefaults(),
+                        (from, to, consumer) -> HistoryArchive.of(history).read(Math.max(from, 100), to, consumer));
+        history.operations().forEach(check::accept);
+
+        CheckResult result = check.finish();
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.reason()).contains("deleted part of the history").doesNotContain("no client wrote");
+    }
+
+    @Test
+    void saysThatItHasStoppedWhenTheBudgetIsExhausted() {
+        ReplayCheck check = new ReplayCheck(SMALL, Budget.ofDefaults().withBytes(1_000), DELETED);
+        assertThat(check.unchecked()).isEqualTo(Unchecked.NOTHING);
+        new EndlessStore(1, check::accept).run(500);
+
+        assertThat(check.unchecked()).isEqualTo(Unchecked.ABANDONED);
+        assertThat(check.finish().verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void defersTheHistoryWhileTheLogStallsAndCanStillBeValid() {
+        StringBuilder script = new StringBuilder();
+        for (int i = 0; i < 100; i++) {
+            script.append("0 invoke get {\"key\":\"a\"}\n0 ok get {\"at\":1,\"count\":0}\n");
+        }
+        History history = Lines.history(script + """
+                9 invoke changes {"from":1}
+                9 ok changes {"at":1,"changes":[]}
+                """);
+        ReplayCheck check = new ReplayCheck(SMALL, Budget.ofDefaults(), HistoryArchive.of(history));
+        history.operations().forEach(check::accept);
+
+        assertThat(check.unchecked()).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(0, Long.MAX_VALUE))));
+        assertThat(check.finish().verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    /** The lease of 2 s expires at the given time. The last operation is the given fault, at 40 s. */
+    @ParameterizedTest
+    @CsvSource({
+        "1500, pause, false, INVALID",
+        "2500, pause, false, VALID",
+        "1500, clock, false, VALID",
+        "1500, pause, true, INVALID",
+        "1500, clock, true, UNKNOWN"
+    })
+    void announcesEarlyExpiryOnceAClockFaultWouldBeKnown(long expiry, String fault, boolean exhaust, Verdict verdict) {
+        History history = Lines.history("""
+                0 invoke grant {"seconds":2} @0
+                0 ok grant {"at":1,"lease":7,"seconds":2,"term":1} @10
+                0 invoke put {"key":"a","value":"x","lease":7} @11
+                0 ok put {"at":2} @12
+                9 invoke changes {"from":1} @13
+                9 ok changes {"at":3,"changes":[["a",2,"x",1,2,7],["a",3]]} @%d
+                9 invoke changes {"from":4} @30000
+                9 ok changes {"at":%d,"changes":[]} @30001
+                nemesis info %s null @40000
+                """.formatted(expiry, exhaust ? 1_000_000 : 3, fault));
+        IncrementalCheck check =
+                new Replay().start(Budget.ofDefaults().withBytes(10_000_000), HistoryArchive.of(history));
+        history.operations().subList(0, 8).forEach(check::accept);
+        assertThat(check.violated()).isFalse();
+        assertThat(check.unchecked().abandoned()).isEqualTo(exhaust);
+
+        check.accept(history.get(8));
+
+        assertThat(check.violated()).isEqualTo(verdict == Verdict.INVALID);
+        CheckResult result = check.finish();
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(verdict);
+        assertThat(result.evidence()).hasSize(verdict == Verdict.INVALID ? 1 : 0);
     }
 
     @Test

@@ -150,6 +150,27 @@ public final class RunDirectory {
      */
     public void writeVerdict(CheckResult result, List<String> notes, @Nullable BugLabel label, List<Failure> failures) {
         AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(result, notes, label, failures)) + "\n");
+        try {
+            Files.deleteIfExists(interimFile());
+        } catch (IOException e) {
+            // Readers ignore the file once there is a verdict.
+        }
+    }
+
+    /** Writes or replaces {@code interim.json}, which lasts until the verdict is written. */
+    public void writeAnnouncements(List<Announcement> violations) {
+        AtomicFile.write(interimFile(), Json.indented(new Announcement.InterimFile(violations)) + "\n");
+    }
+
+    /** Returns the violations that were reported during a run that has no verdict; empty if there were none. */
+    public List<Announcement> readAnnouncements() {
+        return read(interimFile(), Announcement.InterimFile.class)
+                .map(Announcement.InterimFile::violations)
+                .orElse(List.of());
+    }
+
+    private Path interimFile() {
+        return path.resolve("interim.json");
     }
 
     /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */

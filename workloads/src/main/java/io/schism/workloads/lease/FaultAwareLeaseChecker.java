@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
@@ -50,6 +51,11 @@ public final class FaultAwareLeaseChecker implements IncrementalChecker {
             @Override
             public boolean violated() {
                 return check.violated();
+            }
+
+            @Override
+            public Unchecked unchecked() {
+                return check.unchecked();
             }
 
             @Override

@@ -7,8 +7,8 @@ import java.util.List;
  * What the checkers have found so far in a run that is still going. Each list holds checker names. Immutable.
  *
  * @param violated the checkers that have found a violation
- * @param failed the checkers that have crashed or exhausted their budget
- * @param deferred the checkers that need the whole history, and so run only at the end
+ * @param failed the checkers that will never check some operations, for example after a crash or an exhausted budget
+ * @param deferred the checkers that check all or some operations only at the end, and may then still find them valid
  */
 public record InterimVerdict(List<String> violated, List<String> failed, List<String> deferred) {
     public InterimVerdict {

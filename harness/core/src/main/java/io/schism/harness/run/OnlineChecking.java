@@ -2,6 +2,7 @@ package io.schism.harness.run;
 
 import io.schism.checkers.CombinedCheck;
 import io.schism.checkers.Formats;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.DaemonThread;
 import java.time.Duration;
@@ -41,6 +42,7 @@ final class OnlineChecking {
     private final AtomicLong checked = new AtomicLong();
     private final Thread thread = DaemonThread.of("schism-checker", this::run);
     private volatile boolean closed;
+    private volatile List<Unchecked.Range> deferred = List.of();
 
     /** Guards {@link #stepStart}, so that only a checker is ever interrupted. */
     private final Object step = new Object();
@@ -108,6 +110,11 @@ final class OnlineChecking {
     /** Returns the number of operations that have been checked. */
     long checked() {
         return checked.get();
+    }
+
+    /** Returns whether a checker will read some operations from the first index to the second again at the end. */
+    boolean defers(long from, long to) {
+        return deferred.stream().anyMatch(range -> range.overlaps(from, to));
     }
 
     /**
@@ -194,7 +201,8 @@ final class OnlineChecking {
         limited(() -> {
             List<String> violated = new ArrayList<>(check.violatedCheckers());
             violated.addAll(replicas.violatedCheckers());
-            verdict = new InterimVerdict(violated, check.failedCheckers(), check.buffering());
+            verdict = new InterimVerdict(violated, check.failedCheckers(), check.deferredCheckers());
+            deferred = check.unchecked().deferred();
         });
         InterimVerdict now = verdict;
         if (now != null && !now.equals(before)) {

@@ -34,9 +34,11 @@ import io.schism.results.cluster.ClusterEvents;
 import io.schism.results.cluster.CoverageCheck;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.metrics.Activity;
+import io.schism.results.store.Announcement;
 import io.schism.results.store.Excerpt;
 import io.schism.results.store.JsonLines;
 import io.schism.results.store.RunDirectory;
+import io.schism.results.store.RunStoreException;
 import io.schism.workloads.client.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,8 +77,8 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     private final CombinedCheck check;
     private final OnlineChecking online;
     private final Budget budget;
-    /** The number of operations that had been checked when each checker first reported a violation. */
-    private final Map<String, Long> violations = new ConcurrentHashMap<>();
+    /** The violations that the checkers currently report, by checker. */
+    private final Map<String, Announcement> violations = new ConcurrentHashMap<>();
     /** The size of the history when a power failure was last verified. */
     private volatile long lastPowerFailure;
 
@@ -110,7 +112,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
                 directory.historyFile(),
                 clock,
                 info::nodeOf,
-                new Segments(directory.history(), checking.diskBudget(), this::needs),
+                new Segments(directory.history(), checking.diskBudget(), new Retention()),
                 this::submit);
         this.check = new CombinedChecker("run", checking.checkers(), List.of())
                 .start(budget.withTime(budget.time().plus(checking.timeLimit())), recorder);
@@ -124,7 +126,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         listeners.add(new RunListener() {
             @Override
             public void onVerdict(InterimVerdict verdict) {
-                verdict.violated().forEach(checker -> violations.putIfAbsent(checker, online.checked()));
+                announce(verdict.violated());
             }
         });
         online.start(listeners);
@@ -156,11 +158,37 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         online.submit(operation);
     }
 
-    /** Returns whether a segment must stay on disk: it is not checked yet, or a report may show part of it. */
-    private boolean needs(long from, long to) {
-        long margin = 2L * Excerpt.LEAD;
-        return to > online.checked() - margin
-                || violations.values().stream().anyMatch(index -> from <= index + margin && to > index - margin);
+    /** Stores which checkers report a violation, because a killed run may no longer have the history to show it. */
+    private void announce(List<String> checkers) {
+        boolean changed = violations.keySet().retainAll(checkers);
+        for (String checker : checkers) {
+            changed |= violations.putIfAbsent(checker, new Announcement(checker, nanos(), online.checked())) == null;
+        }
+        if (changed) {
+            try {
+                directory.writeAnnouncements(
+                        checkers.stream().distinct().map(violations::get).toList());
+            } catch (RunStoreException e) {
+                note(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Keeps the segments that are not checked yet or that a report may show, and prefers those that are deferred. */
+    private final class Retention implements Segments.Retention {
+        @Override
+        public boolean needs(long from, long to) {
+            long margin = 2L * Excerpt.LEAD;
+            return to > online.checked() - margin
+                    || violations.values().stream()
+                            .map(Announcement::index)
+                            .anyMatch(index -> from <= index + margin && to > index - margin);
+        }
+
+        @Override
+        public boolean wants(long from, long to) {
+            return online.defers(from, to);
+        }
     }
 
     /** Returns the number of client invocations. Complete once this log is closed. */

@@ -11,7 +11,9 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.harness.recognition.Classification;
 import io.schism.harness.run.engine.Recorder;
+import io.schism.nemesis.Polling;
 import io.schism.results.RunInfo;
+import io.schism.results.store.Announcement;
 import io.schism.results.store.HistoryFiles.Segment;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -64,16 +66,35 @@ class LongRunTest {
         assertThat(outcome.record().notes()).anyMatch(note -> note.contains("cannot be checked again"));
     }
 
-    /** Records writes and reads of registers. The call with the given number reads a value that was never written. */
-    private static RunOutcome record(RunDirectory directory, long diskBudget, int calls, int wrongCall) {
-        RunLog.Checking checking = new RunLog.Checking(
+    @Test
+    void storesViolationUntilTheVerdictReplacesIt() {
+        RunDirectory directory = RunStore.at(runs).create(INFO);
+        try (RunLog log = RunLog.open(directory, INFO, checking(Long.MAX_VALUE), () -> 7)) {
+            log.recorder().record(0, Type.INVOKE, "read", 0L, null, null);
+            log.recorder().record(0, Type.OK, "read", 0L, -1L, null);
+            while (directory.readAnnouncements().isEmpty()) {
+                assertThat(Polling.sleep(Duration.ofMillis(10))).isTrue();
+            }
+            assertThat(directory.readAnnouncements()).containsExactly(new Announcement("linearizable", 7, 2));
+
+            directory.writeVerdict(log.check(Optional.empty(), List.of(), List.of()), List.of());
+        }
+        assertThat(directory.path().resolve("interim.json")).doesNotExist();
+    }
+
+    private static RunLog.Checking checking(long diskBudget) {
+        return new RunLog.Checking(
                 List.of(Linearizable.of(Models.named("register"))),
                 Budget.ofDefaults(),
                 Duration.ofMinutes(1),
                 diskBudget,
                 List.of());
+    }
+
+    /** Records writes and reads of registers. The call with the given number reads a value that was never written. */
+    private static RunOutcome record(RunDirectory directory, long diskBudget, int calls, int wrongCall) {
         AtomicLong clock = new AtomicLong();
-        try (RunLog log = RunLog.open(directory, INFO, checking, clock::get)) {
+        try (RunLog log = RunLog.open(directory, INFO, checking(diskBudget), clock::get)) {
             Recorder recorder = log.recorder();
             for (long call = 0; call < calls; call++) {
                 boolean read = call % 2 == 1;

@@ -3,6 +3,7 @@ package io.schism.harness.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.results.RunInfo;
+import io.schism.results.store.Announcement;
 import io.schism.results.store.HistoryFiles;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -50,6 +51,18 @@ class CheckSegmentsTest {
 
         assertThat(check.exit()).isEqualTo(2);
         assertThat(check.out()).contains("2 lines of the history were deleted");
+    }
+
+    @Test
+    void namesViolationThatWasReportedBeforeTheKill() throws IOException {
+        RunDirectory run = run("null");
+        run.writeAnnouncements(List.of(new Announcement("linearizable", 3_000_000, 4)));
+        run.history().delete(run.history().segments().get(0));
+
+        CommandRun check = CommandRun.of("check", run.path().toString());
+
+        assertThat(check.exit()).isEqualTo(2);
+        assertThat(check.out()).containsIgnoringWhitespaces("linearizable reported a violation after 3");
     }
 
     private RunDirectory run(String read) throws IOException {

@@ -23,6 +23,7 @@ import io.schism.results.cluster.CoverageChecker;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.metrics.Activity;
 import io.schism.results.report.Report;
+import io.schism.results.store.Announcement;
 import io.schism.results.store.Excerpt;
 import io.schism.results.store.ObservationLog;
 import io.schism.results.store.RunDirectory;
@@ -88,8 +89,18 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     public Optional<String> uncheckableReason() {
         String original = run.readVerdict()
                 .map(result -> "; the run itself was " + result.verdict().id() + " (" + result.reason() + ")")
-                .orElse("");
+                .orElseGet(this::describeAnnouncements);
         return run.history().describeMissing().map(missing -> missing + ", so it cannot be checked again" + original);
+    }
+
+    /** Names the violations of an unfinished run. They do not make it invalid: the final check can retract them. */
+    private String describeAnnouncements() {
+        List<String> violations =
+                run.readAnnouncements().stream().map(Announcement::describe).toList();
+        return violations.isEmpty()
+                ? ""
+                : "; " + String.join("; ", violations)
+                        + "; the run did not reach the final check that would confirm this";
     }
 
     @Override

@@ -197,6 +197,11 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
         recent.forEach(consumer);
     }
 
+    @Override
+    public boolean deleted(long index) {
+        return segments != null && segments.deleted(index);
+    }
+
     /** Returns the error in writing the file, if any. Operations that could not be written stay in memory. */
     public Optional<String> problem() {
         synchronized (lock) {

@@ -7,16 +7,21 @@ import io.schism.results.store.RunStoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a long history into segments. A thread of its own compresses complete segments and, if they exceed the disk
- * budget, deletes the oldest that are no longer needed. Thread-safe.
+ * budget, deletes the oldest that are no longer needed, and then the oldest that are only wanted. Thread-safe.
  */
 public final class Segments {
     private static final long MAX_PLAIN_BYTES = 64_000_000;
@@ -32,6 +37,9 @@ public final class Segments {
     private final long budget;
     private final Retention retention;
     private final ExecutorService compressor = Executors.newSingleThreadExecutor(DaemonThread.named("schism-segments"));
+    /** Maps the first index of each deleted segment to its last, exclusive. */
+    private final NavigableMap<Long, Long> deleted = new ConcurrentSkipListMap<>();
+
     private volatile long from;
     private volatile @Nullable String problem;
 
@@ -40,6 +48,11 @@ public final class Segments {
     public interface Retention {
         /** Returns whether the operations from the first index, inclusive, to the second are still needed. */
         boolean needs(long from, long to);
+
+        /** Returns whether these operations should be deleted only if deleting all others is not enough. */
+        default boolean wants(long from, long to) {
+            return false;
+        }
     }
 
     /**
@@ -97,12 +110,26 @@ public final class Segments {
         for (Segment segment : segments) {
             bytes += Files.size(segment.file());
         }
+        List<Segment> unwanted = new ArrayList<>();
+        List<Segment> wanted = new ArrayList<>();
         for (Segment segment : segments) {
-            if (bytes > budget && !retention.needs(segment.from(), segment.to())) {
-                bytes -= Files.size(segment.file());
-                files.delete(segment);
+            if (!retention.needs(segment.from(), segment.to())) {
+                (retention.wants(segment.from(), segment.to()) ? wanted : unwanted).add(segment);
             }
         }
+        for (Segment segment : Stream.concat(unwanted.stream(), wanted.stream()).toList()) {
+            if (bytes > budget) {
+                bytes -= Files.size(segment.file());
+                files.delete(segment);
+                deleted.put(segment.from(), segment.to());
+            }
+        }
+    }
+
+    /** Returns whether the segment with this index has been deleted. */
+    boolean deleted(long index) {
+        Map.Entry<Long, Long> segment = deleted.floorEntry(index);
+        return segment != null && index < segment.getValue();
     }
 
     private List<Segment> complete() {
