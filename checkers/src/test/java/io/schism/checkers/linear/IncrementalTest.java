@@ -2,6 +2,7 @@ package io.schism.checkers.linear;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.BaselineVerdicts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the result does not depend on where windows end, and that valid keys are never read again. */
 class IncrementalTest {
@@ -51,6 +53,26 @@ class IncrementalTest {
     @MethodSource("kinds")
     void tinyWindowsAgreeWithReferenceSearchOnManyHistories(String kind) {
         compare(kind, 1_000_000, 20_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"register", "cas-register", "multi-register", "mutex", "fifo-queue", "unordered-queue", "set"})
+    void agreesWithBaseline(String model) {
+        Linearizable checker = Linearizable.of(Models.named(model));
+        BaselineVerdicts.assertSame(
+                model,
+                200,
+                seed -> {
+                    Random random = new Random(seed);
+                    return RandomHistories.generate(
+                            ReferenceModel.named(model), random, 2 + random.nextInt(5), 6 + random.nextInt(40));
+                },
+                history -> {
+                    IncrementalCheck check = checker.start(BUDGET, HistoryArchive.of(history), new Sizes(3, 2));
+                    history.operations().forEach(check::accept);
+                    return check.finish().verdict();
+                });
     }
 
     /** A model may use assertions or miss a class, and the key may be checked on a thread that nobody observes. */

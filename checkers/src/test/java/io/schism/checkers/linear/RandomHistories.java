@@ -4,6 +4,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -37,7 +38,7 @@ final class RandomHistories {
     private final double infoRate;
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Integer, PendingCall> pending = new HashMap<>();
-    private final Map<PendingCall, Integer> late = new HashMap<>();
+    private final Map<PendingCall, Integer> late = new LinkedHashMap<>();
     private ReferenceModel state;
 
     private RandomHistories(ReferenceModel start, Random random, int threads, int calls) {

@@ -2,6 +2,7 @@ package io.schism.checkers.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.BaselineVerdicts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -70,6 +71,17 @@ class ReplayWindowTest {
             seen.add(assertSameVerdict(Mutations.mutate(correct, new Random(seed)), "seed " + seed));
         }
         assertThat(seen).contains(Verdict.VALID, Verdict.INVALID);
+    }
+
+    @Test
+    void agreesWithBaseline() {
+        BaselineVerdicts.assertSame(
+                "store",
+                200,
+                seed -> seed % 2 == 0
+                        ? Simulation.run(Bug.values()[(int) (seed / 2 % Bug.values().length)], seed, 500)
+                        : Mutations.mutate(EndlessStore.history(seed, 400), new Random(seed)),
+                history -> new Replay(SMALL).check(history, Budget.ofDefaults()).verdict());
     }
 
     @ParameterizedTest

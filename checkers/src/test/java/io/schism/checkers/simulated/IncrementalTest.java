@@ -2,6 +2,7 @@ package io.schism.checkers.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.BaselineVerdicts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -20,6 +21,7 @@ import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that incremental checkers report a violation early, and only if no later operation can explain it. */
 class IncrementalTest {
@@ -62,6 +64,44 @@ class IncrementalTest {
         if (EARLY.contains(scenario.checker().name())) {
             assertThat(early).isPositive();
         }
+    }
+
+    /** The first scenario of a checker has the options that the baseline's command line implies. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "final-set",
+                "set-full",
+                "total-queue",
+                "unique-ids",
+                "counter",
+                "bank",
+                "monotonic",
+                "lock",
+                "fencing",
+                "election",
+                "lease"
+            })
+    void agreesWithBaseline(String model) {
+        Scenario scenario = scenarios().stream()
+                .filter(each -> each.checker().name().equals(model.replace("final-", "")))
+                .findFirst()
+                .orElseThrow();
+        BaselineVerdicts.assertSame(
+                model,
+                60,
+                seed -> Clients.run(
+                        seed,
+                        100,
+                        scenario.store()
+                                .create(
+                                        RandomGeneratorFactory.of("L64X128MixRandom")
+                                                .create(seed),
+                                        seed % 3 * 0.1),
+                        scenario.generator(),
+                        scenario.finalRequests()),
+                history ->
+                        scenario.checker().check(history, Budget.ofDefaults()).verdict());
     }
 
     @Test
