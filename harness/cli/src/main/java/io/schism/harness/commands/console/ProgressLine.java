@@ -5,11 +5,15 @@ import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.Progress;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Displays the progress of a run. On a terminal it rewrites one line below the output of {@link #println}; otherwise it
@@ -82,10 +86,19 @@ public final class ProgressLine implements AutoCloseable {
         out.flush();
     }
 
+    /** Lists each fault once, with its count if several of that name are active. */
+    static String summarize(List<String> faults) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        faults.forEach(fault -> counts.merge(fault, 1, Integer::sum));
+        return counts.entrySet().stream()
+                .map(each -> each.getKey() + (each.getValue() > 1 ? " × " + each.getValue() : ""))
+                .collect(Collectors.joining(", "));
+    }
+
     private String status(RunProgress run, Duration limit) {
         Phase phase = run.phase();
         long seconds = run.inPhase().toSeconds();
-        String faults = String.join(", ", run.faults());
+        String faults = summarize(run.faults());
         Optional<Progress> operations = run.operations();
         if (phase != Phase.RUNNING || operations.isEmpty()) {
             return phase + " (" + seconds + " s elapsed)" + (faults.isEmpty() ? "" : "  " + faults);

@@ -6,6 +6,7 @@ import io.schism.harness.run.RunProgress;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProgressLineTest {
@@ -35,6 +36,12 @@ class ProgressLineTest {
         }
 
         assertThat(written.toString().lines()).hasSize(2).noneMatch(shown -> shown.matches(".*\\p{Cntrl}.*"));
+    }
+
+    @Test
+    void countsActiveFaultsOfTheSameName() {
+        assertThat(ProgressLine.summarize(List.of("delay around n1", "kill n2", "delay around n1")))
+                .isEqualTo("delay around n1 × 2, kill n2");
     }
 
     /** Returns the text left on the screen after erased lines are removed. */
