@@ -158,13 +158,21 @@ class RecognitionTest {
         assertThat(outcome("etcd", Map.of("version", version))).isEqualTo(expected);
     }
 
-    @Test
-    void doesNotConfirmEarlyExpiryAfterAnotherElection() {
-        fault("pause", "");
-        roles.add(role("n2", 22.2, Role.LEADER, 4));
-        expiredLease("a", 10, 2, 22.5);
+    /** The fault begins at second 17, so the revocations that a partition blocks time out from second 24. */
+    @ParameterizedTest
+    @CsvSource({
+        "pause,     22.5, resembles etcd-leases-after-pause",
+        "pause,     26,   resembles etcd-leases-after-pause",
+        "partition, 22.5, resembles etcd-leases-after-partition",
+        "partition, 26,   etcd-leases-after-partition"
+    })
+    void confirmsEarlyExpiryAfterAnotherElectionOnlyIfQueuedRevocationsAreDue(
+            String fault, double expirySecond, String expected) {
+        fault(fault, "");
+        roles.add(role("n2", expirySecond - 0.3, Role.LEADER, 4));
+        expiredLease("a", 10, 2, expirySecond);
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
+        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }
 
     @Test

@@ -52,6 +52,12 @@ enum EtcdSymptom implements Symptom {
     private static final long TAKEOVER = TimeUnit.SECONDS.toNanos(2);
 
     /**
+     * How long a revocation waits for a quorum, with the default election timeout. Further revocations queue behind
+     * those of a partitioned leader until they time out.
+     */
+    private static final long REVOCATION_TIMEOUT = TimeUnit.SECONDS.toNanos(7);
+
+    /**
      * The maximum number of violations per run that are attributed to etcd's prev_kv race. The race hits about one
      * watch in thousands, so more violations have another cause.
      */
@@ -186,9 +192,11 @@ enum EtcdSymptom implements Symptom {
                 .filter(time -> time > cause.from() && time < violation.time())
                 .sorted()
                 .toList();
-        // The old leader's queued revocations can outlast further elections, but a lease that ends right after such an
-        // election points to the newly elected leader.
-        if (elected.isEmpty() || elected.stream().skip(1).anyMatch(time -> violation.time() - time < TAKEOVER)) {
+        // A lease that ends right after a further election points to the newly elected leader, unless the old leader's
+        // queued revocations are due.
+        boolean due = this == PARTITIONED_LEADER_REVOKES && violation.time() - cause.from() >= REVOCATION_TIMEOUT;
+        if (elected.isEmpty()
+                || (!due && elected.stream().skip(1).anyMatch(time -> violation.time() - time < TAKEOVER))) {
             return Optional.of("the lease ended right after another election");
         }
         // A lease can be much older than the excerpt of a long run, but the evidence has its grant.
