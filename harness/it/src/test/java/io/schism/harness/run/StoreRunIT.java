@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreResponse;
 import io.schism.harness.Requires;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.run.FaultScenario;
@@ -108,6 +111,26 @@ class StoreRunIT {
                 .containsOnlyKeys("snapshot-threshold", "catch-up-entries")
                 .containsEntry("snapshot-threshold", "7");
         assertThat(store("etcd").faults("kill").build().settings()).isEmpty();
+    }
+
+    @Test
+    void startsFromPreloadedDataThatTheCheckersDoNotSee() {
+        Requires.etcd();
+        RunOptions options = store("etcd").faults("none").rate(100).timeLimit(Duration.ofSeconds(3));
+        options.soak().preload("5MB");
+
+        RunOutcome outcome = WholeRun.of(options);
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.record().history().operations())
+                .noneMatch(operation -> String.valueOf(operation.value()).contains("~~preload"))
+                .filteredOn(operation ->
+                        operation.type() == Operation.Type.OK && operation.f().equals("put"))
+                .isNotEmpty()
+                .allSatisfy(put -> assertThat(
+                                StoreResponse.of(new Put("k", "v"), put.value()).revision())
+                        .as("the revision after one put for each 32 kB")
+                        .isGreaterThan(5_000 / 32));
     }
 
     @Test
