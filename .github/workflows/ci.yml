@@ -13,7 +13,7 @@ jobs:
   verify:
     name: Unit tests on JDK ${{ matrix.java }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -23,7 +23,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
-      - run: mvn -B --no-transfer-progress verify -Panalysis
+      - run: mvn -B --no-transfer-progress verify -Panalysis -Dschism.trials=all
 
   integration:
     name: Integration tests
@@ -57,3 +57,4 @@ jobs:
         with: {distribution: temurin, java-version: "17", cache: maven}
       - run: .ci/outside
       - run: .ci/image
+      - run: scripts/check-deletable
