@@ -89,7 +89,8 @@ final class LogReader {
             flush(); // most lines of a long run end here, without the cost of parsing them
             return;
         }
-        String text = TERMINAL_COLOR.matcher(raw).replaceAll("");
+        boolean plain = raw.indexOf('\033') < 0 && raw.indexOf('\r') < 0; // far cheaper than the pattern
+        String text = plain ? raw : TERMINAL_COLOR.matcher(raw).replaceAll("");
         LogLine line = format.parseLine(text);
         LogEntry previous = pending;
         if (previous != null

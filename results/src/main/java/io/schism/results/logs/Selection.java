@@ -2,6 +2,8 @@ package io.schism.results.logs;
 
 import io.schism.results.logs.LogLine.Level;
 import io.schism.results.logs.MergedLog.Moment;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -19,7 +21,18 @@ final class Selection {
 
     private record Candidate(LogEntry entry, double distance, int bytes) {}
 
-    private final List<Moment> moments;
+    /** The moments of one weight, in microseconds and ascending order. */
+    private record Moments(double weight, double[] times) {
+        double distance(long time) {
+            int found = Arrays.binarySearch(times, (double) time);
+            int next = found >= 0 ? found : -found - 1;
+            double before = next > 0 ? time - times[next - 1] : Double.MAX_VALUE;
+            double after = next < times.length ? times[next] - time : Double.MAX_VALUE;
+            return Math.min(before, after) / weight;
+        }
+    }
+
+    private final List<Moments> moments = new ArrayList<>();
     private final long maxBytes;
     private final PriorityQueue<Candidate> farthestFirst =
             new PriorityQueue<>(Comparator.comparingDouble(Candidate::distance).reversed());
@@ -28,11 +41,15 @@ final class Selection {
     /** The distance of the nearest entry that did not fit. Keeping a more distant one would leave holes. */
     private double cutoff = REACH;
 
-    private long lastTime = Long.MIN_VALUE;
-    private double lastDistance;
-
     Selection(List<Moment> moments, long maxBytes) {
-        this.moments = moments;
+        moments.stream().map(Moment::weight).distinct().forEach(weight -> {
+            double[] times = moments.stream()
+                    .filter(moment -> moment.weight() == weight)
+                    .mapToDouble(moment -> moment.nanos() / 1e3)
+                    .sorted()
+                    .toArray();
+            this.moments.add(new Moments(weight, times));
+        });
         this.maxBytes = maxBytes;
     }
 
@@ -65,13 +82,10 @@ final class Selection {
     }
 
     private double distance(long time) {
-        if (time != lastTime) {
-            lastTime = time;
-            lastDistance = Double.MAX_VALUE;
-            for (Moment moment : moments) {
-                lastDistance = Math.min(lastDistance, Math.abs(time - moment.nanos() / 1e3) / moment.weight());
-            }
+        double distance = Double.MAX_VALUE;
+        for (Moments ofOneWeight : moments) {
+            distance = Math.min(distance, ofOneWeight.distance(time));
         }
-        return lastDistance;
+        return distance;
     }
 }
