@@ -23,7 +23,8 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
     private static final Pattern TIMESTAMP = Pattern.compile(
             "(\\d{4})[-/](\\d\\d)[-/](\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d{1,9})?)(Z|[+-]\\d\\d:?\\d\\d)?");
     private static final Pattern LEVEL = Pattern.compile(
-            "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL)\\b[]:]? *|\\blevel\"?[=:]\"?(\\w+)");
+            "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL|TRAC|DEBU|ERRO|FATA|PANI)\\b[]:]? *"
+                    + "|\\blevel\"?[=:]\"?(\\w+)");
     private static final Pattern CRASH = Pattern.compile("panic: |fatal error: |Exception in thread |Traceback \\(");
 
     /** The severity of a line, in ascending order. */
@@ -36,9 +37,9 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
         /** Returns the level with this name in common logging libraries, ignoring case; otherwise {@link #INFO}. */
         public static Level named(String name) {
             return switch (name.toLowerCase(Locale.ROOT)) {
-                case "trace", "debug" -> DEBUG;
+                case "trace", "debug", "trac", "debu" -> DEBUG;
                 case "warn", "warning" -> WARN;
-                case "error", "severe", "critical", "fatal", "panic", "dpanic" -> ERROR;
+                case "error", "severe", "critical", "fatal", "panic", "dpanic", "erro", "fata", "pani" -> ERROR;
                 default -> INFO;
             };
         }

@@ -133,6 +133,7 @@ class MergedLogTest {
             2026-12-17T21:00:00.250+01:00 [main] WARN a.B - slow | WARN  | [main] a.B - slow
             2026-12-17 20:00:00,250Z [ERROR] broken              | ERROR | broken
             time=2026-12-17T20:00:00.250Z level=debug msg=x      | DEBUG | time=2026-12-17T20:00:00.250Z level=debug msg=x
+            ERRO[2026-12-17T20:00:00.250Z] x                     | ERROR | [2026-12-17T20:00:00.250Z] x
             2026/12/17 20:00:00.250Z no error here               | INFO  | no error here
             """)
     void parsesCommonTextFormats(String text, Level level, String message) {
