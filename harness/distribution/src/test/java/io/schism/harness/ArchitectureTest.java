@@ -3,13 +3,17 @@ package io.schism.harness;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import java.util.ArrayList;
@@ -101,6 +105,22 @@ class ArchitectureTest {
                         DescribedPredicate.alwaysTrue(),
                         named("io.schism.harness.custom.ClusterClient")
                                 .or(named("io.schism.harness.custom.NotAppliedException")))),
+        OPTIONAL_CAPABILITIES_ARE_INTERFACES(() -> noMethods()
+                .that()
+                .areDeclaredInClassesThat()
+                .areInterfaces()
+                .and()
+                .doNotHaveModifier(JavaModifier.STATIC)
+                .and()
+                .arePublic()
+                .and()
+                // It throws only if a session lacks a capability.
+                .doNotHaveFullName(
+                        "io.schism.workloads.SessionWorkload.open(io.schism.workloads.client.SessionFactory, int)")
+                .should(ArchCondition.from(DescribedPredicate.<JavaMethod>describe(
+                        "create an exception in a default method",
+                        method -> method.getConstructorCallsFromSelf().stream()
+                                .anyMatch(call -> call.getTargetOwner().isAssignableTo(Throwable.class)))))),
         NOTHING_IS_NAMED_AFTER_ITS_SHAPE(() -> noClasses()
                 .should()
                 .resideInAnyPackage("..util..", "..utils..", "..common..", "..helper..", "..helpers..", "..manager.."));

@@ -7,9 +7,11 @@ import io.schism.nemesis.Impact;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.target.Control;
+import io.schism.nemesis.target.Learners;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Adds a member in the recommended way: as a non-voting learner, which does not affect the quorum while it catches up.
@@ -22,15 +24,22 @@ import java.util.List;
  * The cluster rejects the change if it has no quorum or already has a learner. The node is then removed, and the fault
  * is skipped, or fails if that removal fails too.
  */
-record AddLearner(MembershipControl membership) implements Fault {
+record AddLearner(Learners membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Adds a learner (a non-voting member), restarts it, promotes it and later removes it.")
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .minIntensity(Intensity.MEDIUM)
-                .needs(Control.MEMBERSHIP, MembershipControl::learnerUnsupportedReason)
+                .needs(Control.MEMBERSHIP, AddLearner::unsupportedReason)
                 .named(
                         "learner",
-                        (planned, nodes, controls, random) -> new AddLearner(controls.get(Control.MEMBERSHIP)));
+                        (planned, nodes, controls, random) ->
+                                new AddLearner((Learners) controls.get(Control.MEMBERSHIP)));
+    }
+
+    private static Optional<String> unsupportedReason(MembershipControl membership) {
+        return membership instanceof Learners
+                ? membership.growUnsupportedReason()
+                : Optional.of("this system does not support learners (non-voting members)");
     }
 
     @Override

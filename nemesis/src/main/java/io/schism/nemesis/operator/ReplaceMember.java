@@ -11,10 +11,12 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import io.schism.nemesis.target.Control;
+import io.schism.nemesis.target.MemberReplacement;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Replaces a member with a new node in one step. Raft uses joint consensus for this, which needs a majority of both the
@@ -27,18 +29,25 @@ import java.util.List;
  * <h2>Failure modes</h2>
  * Without a quorum the cluster rejects membership changes, so the fault is skipped or healing is retried.
  */
-record ReplaceMember(Node node, Controls controls, MembershipControl membership) implements Fault {
+record ReplaceMember(Node node, Controls controls, MemberReplacement membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Replaces a member with a new node in one step, and later reverts the change.")
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .minIntensity(Intensity.HIGH)
                 .minNodes(3)
-                .needs(Control.MEMBERSHIP, MembershipControl::replaceUnsupportedReason)
+                .needs(Control.MEMBERSHIP, ReplaceMember::unsupportedReason)
                 .targets(Target.ONE, Target.FOLLOWER, Target.LEADER)
                 .named(
                         "replace",
-                        (planned, nodes, controls, random) ->
-                                new ReplaceMember(nodes.get(0), controls, controls.get(Control.MEMBERSHIP)));
+                        (planned, nodes, controls, random) -> new ReplaceMember(
+                                nodes.get(0), controls, (MemberReplacement) controls.get(Control.MEMBERSHIP)));
+    }
+
+    private static Optional<String> unsupportedReason(MembershipControl membership) {
+        return membership instanceof MemberReplacement
+                ? membership.growUnsupportedReason()
+                : Optional.of(
+                        "this system adds and removes one member at a time; use membership:grow or membership:shrink");
     }
 
     @Override

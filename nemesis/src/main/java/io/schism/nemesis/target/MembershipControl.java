@@ -1,6 +1,5 @@
 package io.schism.nemesis.target;
 
-import io.schism.nemesis.FaultException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +7,8 @@ import java.util.Optional;
 /**
  * Changes the cluster membership. Starts and stops the processes of new nodes that it creates; the caller does so for
  * all other nodes. Thread-safe.
+ *
+ * <p>To enable more faults, also implement {@link MemberReplacement} or {@link Learners}.
  */
 public interface MembershipControl {
     /** Returns why membership changes are unsupported, with a hint, or empty if they are supported. */
@@ -59,46 +60,6 @@ public interface MembershipControl {
      */
     Node grow();
 
-    /**
-     * Returns why replacing a member in one step is unsupported, or empty if it is supported. Called before the run.
-     */
-    default Optional<String> replaceUnsupportedReason() {
-        return Optional.of(
-                "this system adds and removes one member at a time; use membership:grow or membership:shrink");
-    }
-
-    /**
-     * Creates a new node and swaps it for a member in one configuration change. The old member counts as removed.
-     *
-     * @return the new node
-     * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect
-     */
-    default Node replace(Node member) {
-        throw new FaultException(replaceUnsupportedReason().orElseThrow());
-    }
-
-    /** Returns why learners are unsupported, or empty if they are supported. Called before the run. */
-    default Optional<String> learnerUnsupportedReason() {
-        return Optional.of("this system does not support learners (non-voting members)");
-    }
-
-    /**
-     * Adds a node like {@link #grow()}, but as a learner, which replicates data and responds to requests but does not
-     * vote.
-     */
-    default Node addLearner() {
-        throw new FaultException(learnerUnsupportedReason().orElseThrow());
-    }
-
-    /**
-     * Restarts a learner and promotes it to a voting member once it has caught up.
-     *
-     * @throws io.schism.nemesis.FaultException on timeout; the node may still be a learner
-     */
-    default void promote(Node learner) {
-        throw new FaultException(learnerUnsupportedReason().orElseThrow());
-    }
-
-    /** Removes a node added by {@link #grow()} or {@link #replace}, stops its process and deletes its data. */
+    /** Removes a new node, such as one from {@link #grow()}, stops its process and deletes its data. */
     void removeAdded(Node addedNode);
 }

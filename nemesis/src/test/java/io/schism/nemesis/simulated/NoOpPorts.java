@@ -14,8 +14,10 @@ import io.schism.nemesis.target.DiskControl;
 import io.schism.nemesis.target.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.FreezeControl;
+import io.schism.nemesis.target.Learners;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
+import io.schism.nemesis.target.MemberReplacement;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.MemoryControl;
 import io.schism.nemesis.target.MemoryControl.MemoryLimit;
@@ -235,7 +237,7 @@ public final class NoOpPorts {
         }
     }
 
-    private final class Membership implements MembershipControl {
+    private final class Membership implements MemberReplacement, Learners {
         @Override
         public Optional<String> unsupportedReason() {
             return Optional.empty();
@@ -273,18 +275,8 @@ public final class NoOpPorts {
         public void removeAdded(Node grown) {}
 
         @Override
-        public Optional<String> replaceUnsupportedReason() {
-            return Optional.empty();
-        }
-
-        @Override
         public Node replace(Node member) {
             return grow();
-        }
-
-        @Override
-        public Optional<String> learnerUnsupportedReason() {
-            return Optional.empty();
         }
 
         @Override

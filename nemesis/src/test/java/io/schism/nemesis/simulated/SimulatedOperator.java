@@ -2,7 +2,8 @@ package io.schism.nemesis.simulated;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.AdminControl;
-import io.schism.nemesis.target.MembershipControl;
+import io.schism.nemesis.target.Learners;
+import io.schism.nemesis.target.MemberReplacement;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.nemesis.target.SnapshotControl;
@@ -18,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /** Simulates membership, administration, upgrades and snapshots. Cluster-wide changes need a running majority. */
-public final class SimulatedOperator implements MembershipControl, AdminControl, UpgradeControl, SnapshotControl {
+public final class SimulatedOperator
+        implements MemberReplacement, Learners, AdminControl, UpgradeControl, SnapshotControl {
     private final SimulatedCluster cluster;
     private final List<Node> members;
     private final List<Node> grown = new ArrayList<>();
@@ -99,22 +101,12 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     }
 
     @Override
-    public Optional<String> replaceUnsupportedReason() {
-        return Optional.empty();
-    }
-
-    @Override
     public synchronized Node replace(Node member) {
         // Add and remove in one atomic step, so that losing the quorum in between cannot leave the replacement
         // incomplete.
         Node fresh = grow();
         members.remove(member);
         return fresh;
-    }
-
-    @Override
-    public Optional<String> learnerUnsupportedReason() {
-        return Optional.empty();
     }
 
     @Override

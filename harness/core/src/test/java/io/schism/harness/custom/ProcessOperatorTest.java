@@ -8,7 +8,7 @@ import io.schism.harness.environment.Provisioning;
 import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.SystemOptions;
 import io.schism.nemesis.target.AdminControl.Action;
-import io.schism.nemesis.target.MembershipControl;
+import io.schism.nemesis.target.MemberReplacement;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl;
 import io.schism.nemesis.target.ProcessControl.State;
@@ -86,8 +86,8 @@ class ProcessOperatorTest {
     @Test
     void replacesMemberInOneStepThroughLeader() {
         Complete cluster = new Complete();
-        MembershipControl membership = createSystem(cluster).membership(environment);
-        assertThat(membership.replaceUnsupportedReason()).isEmpty();
+        var membership = (MemberReplacement) createSystem(cluster).membership(environment);
+        assertThat(membership.growUnsupportedReason()).isEmpty();
 
         assertThat(membership.replace(new Node("n1"))).isEqualTo(new Node("n4"));
 

@@ -3,7 +3,7 @@ package io.schism.harness.system;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Uninterrupted;
-import io.schism.nemesis.target.MembershipControl;
+import io.schism.nemesis.target.MemberReplacement;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Set;
  *
  * @param <C> a connection to one node
  */
-public final class CatchUpMembership<C extends OperatorClient.Connection> implements MembershipControl {
+public final class CatchUpMembership<C extends OperatorClient.Connection> implements MemberReplacement {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final OperatorClient<C> operator;
@@ -91,11 +91,6 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     @Override
     public Optional<String> growUnsupportedReason() {
         return unsupportedReason().or(data::growUnsupportedReason);
-    }
-
-    @Override
-    public Optional<String> replaceUnsupportedReason() {
-        return growUnsupportedReason();
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.schism.harness.system.MemberData;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.target.MembershipControl;
+import io.schism.nemesis.target.Learners;
 import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * Adds and removes etcd members, one at a time. etcd's strict reconfiguration check rejects changes for five seconds
  * after a member was disconnected, so each change is retried for longer than that.
  */
-final class EtcdMembership implements MembershipControl {
+final class EtcdMembership implements Learners {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
     /**
      * Timeout for promoting a learner to a voting member, which etcd allows once the learner has 90% of the leader's
@@ -106,11 +106,6 @@ final class EtcdMembership implements MembershipControl {
     @Override
     public synchronized Node grow() {
         return grow(false);
-    }
-
-    @Override
-    public Optional<String> learnerUnsupportedReason() {
-        return growUnsupportedReason();
     }
 
     @Override
