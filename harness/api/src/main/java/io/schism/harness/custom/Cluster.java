@@ -6,7 +6,8 @@ import java.util.Set;
 /**
  * A cluster that starts its own nodes, for example in the test's JVM or with Testcontainers. It takes the place of the
  * environment, so {@code --env} and {@code --nodes} do not apply. Only {@link #start} and {@link #client} are required.
- * To enable faults, also implement {@link Killable}, {@link Pausable} or {@link Partitionable}.
+ * To enable faults, also implement {@link Killable}, {@link Pausable} or {@link Partitionable}. Implement
+ * {@link io.schism.harness.system.ElectionTimeout} for faults that last long enough to cause an election.
  *
  * <p>Nodes are named {@code n1}, {@code n2}, and so on. Implementations must be thread-safe. An exception either ends
  * the run or is reported with the fault that caused it.
@@ -48,6 +49,11 @@ public interface Cluster {
     /** Returns the number of nodes; 1 by default. */
     default int nodes() {
         return 1;
+    }
+
+    /** Returns the version of the software under test, for reports; empty by default. Called before {@link #start}. */
+    default String version() {
+        return "";
     }
 
     /** Stops all nodes and removes their data. Does nothing by default. */

@@ -3,7 +3,10 @@ package io.schism.harness.system;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A {@link Database} that states how long its failure detector waits. A shorter fault causes no election. */
+/**
+ * A {@link Database}, or a cluster that starts itself, that states how long its failure detector waits. A shorter fault
+ * causes no election.
+ */
 @FunctionalInterface
 public interface ElectionTimeout {
     /** Returns the configured time that a follower waits for its leader before it starts an election. */

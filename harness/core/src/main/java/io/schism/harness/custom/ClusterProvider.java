@@ -7,6 +7,7 @@ import io.schism.harness.environment.NodeConfig;
 import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.Database;
 import io.schism.harness.system.DatabaseProvider;
+import io.schism.harness.system.ElectionTimeout;
 import io.schism.harness.system.Leadership;
 import io.schism.harness.system.OwnEnvironment;
 import io.schism.harness.system.Settings;
@@ -20,6 +21,7 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Session;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +63,7 @@ record ClusterProvider(String name, Cluster cluster, boolean alreadyRunning)
             throw new EnvironmentException(name + " cannot run here: " + reason);
         });
         var unused = Settings.of(parameters(), options.settings()); // rejects every --set
-        return new Clients();
+        return cluster instanceof ElectionTimeout stated ? new TimedClients(stated) : new Clients();
     }
 
     @Override
@@ -120,10 +122,31 @@ record ClusterProvider(String name, Cluster cluster, boolean alreadyRunning)
                 .toList();
     }
 
-    private final class Clients implements Database, Leadership {
+    /** The database of a cluster that states its election timeout. */
+    private final class TimedClients extends Clients implements ElectionTimeout {
+        private final ElectionTimeout stated;
+
+        TimedClients(ElectionTimeout stated) {
+            this.stated = stated;
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return stated.electionTimeout();
+        }
+    }
+
+    private class Clients implements Database, Leadership {
         @Override
         public String name() {
             return name;
+        }
+
+        @Override
+        public Map<String, String> description() {
+            Map<String, String> description = new LinkedHashMap<>(Database.super.description());
+            description.put("version", cluster.version());
+            return description;
         }
 
         /** Returns an empty command, because {@link ClusterEnvironment} starts the nodes without one. */
