@@ -62,13 +62,21 @@ public final class Subprocess {
         try {
             return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
         } catch (CompletionException e) {
-            List<ProcessHandle> descendants = process.descendants().toList();
-            process.toHandle().destroyForcibly();
-            descendants.forEach(ProcessHandle::destroyForcibly);
+            kill(process);
             throw e.getCause() instanceof TimeoutException
                     ? new TimedOutException(builder.command(), timeout)
                     : new IOException(
                             "cannot read the output of " + builder.command().get(0), e);
         }
+    }
+
+    /**
+     * Kills a program and its descendants. Unlike {@link Process#destroyForcibly}, it does not close the program's
+     * streams, which blocks while another thread is writing to one.
+     */
+    public static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.toHandle().destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 }

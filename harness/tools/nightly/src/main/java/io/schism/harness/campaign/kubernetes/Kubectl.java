@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.process.Subprocess;
 import io.schism.nemesis.DaemonThread;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,22 +129,30 @@ record Kubectl(List<String> program, String context, String namespace) {
     }
 
     private Result run(String input, String... arguments) {
+        return run(TIMEOUT, input, arguments);
+    }
+
+    /** Runs a command. The timeout covers its input, its output and its exit; the exit code is -1 if it expires. */
+    Result run(Duration timeout, String input, String... arguments) {
         Process process = start(arguments);
         CompletableFuture<String> errors = readAsync(process.getErrorStream());
         CompletableFuture<Result> result = readAsync(process.getInputStream())
                 .thenCombine(process.onExit(), (output, exited) -> output)
                 .thenCombine(errors, (output, error) -> new Result(process.exitValue(), output, error))
-                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(input.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException exitedEarly) {
-            // Its exit code and error message say why.
-        }
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        // The write blocks once the pipe is full, for as long as kubectl does not read.
+        var unused = DaemonThread.start("schism-kubectl", () -> {
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException exitedEarly) {
+                // Its exit code and error message say why.
+            }
+        });
         try {
             return result.join();
         } catch (CompletionException e) {
-            process.destroyForcibly();
-            return new Result(-1, "", "kubectl did not respond within " + TIMEOUT.toMinutes() + " min");
+            Subprocess.kill(process);
+            return new Result(-1, "", "kubectl did not respond within " + timeout.toSeconds() + " s");
         }
     }
 
