@@ -38,6 +38,18 @@ class SessionCheckTest {
     }
 
     @Test
+    void roundsMinimumTtlDownToWholeHeartbeats() {
+        // 1.5 election timeouts are 2.25 s, but etcd counts 4 whole ticks of 500 ms.
+        Timeouts coarse = new Timeouts(Duration.ofMillis(500), Duration.ofMillis(1500));
+
+        assertThat(new SessionCheck(CONDITIONS, coarse, Duration.ofSeconds(1), Duration.ofMillis(2500))
+                        .staticProblems())
+                .singleElement()
+                .asString()
+                .contains("The session timeout (2 s)");
+    }
+
+    @Test
     void simulatesFractionOfExpiredSessions() {
         // The last keep-alive is up to 2 s old (a third of the 6 s TTL), so a 5 s pause expires half of the leases.
         assertThat(check(6, 5).simulated(result(0, 40), 1)).isBetween(0.45, 0.55);

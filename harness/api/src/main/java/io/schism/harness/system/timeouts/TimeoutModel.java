@@ -75,6 +75,15 @@ public interface TimeoutModel {
         return List.of();
     }
 
+    /**
+     * Returns the shortest lease TTL that the system grants with these timeouts, or empty if it has no leases. A system
+     * that returns one supports {@code tune --check session-timeout}, and its sessions must offer
+     * {@link io.schism.workloads.client.Leases}.
+     */
+    default Optional<Duration> minLeaseTtl(Timeouts timeouts) {
+        return Optional.empty();
+    }
+
     /** Returns a sentence on what a pause of this length does to a node at any timeout, if anything. */
     default Optional<String> pauseWarning(Duration pause) {
         return Optional.empty();

@@ -2,6 +2,7 @@ package io.schism.harness.tuning;
 
 import io.schism.checkers.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.harness.system.timeouts.TimeoutModel;
 import io.schism.harness.system.timeouts.Timeouts;
 import io.schism.harness.tuning.Check.Result;
 import io.schism.harness.tuning.KeepAliveClients.Disruption;
@@ -10,9 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
- * Checks that a live client keeps its lease with a given TTL (session timeout). Only etcd has leases. Immutable.
+ * Checks that a live client keeps its lease with a given TTL (session timeout). Immutable.
  *
  * @param conditions the network and disk conditions
  * @param timeouts the cluster's timeouts
@@ -21,20 +23,29 @@ import java.util.Locale;
  */
 public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration session, Duration pause) {
     public SessionCheck {
-        if (!conditions.system().equals("etcd")) {
-            throw new IllegalArgumentException(
-                    "session-timeout needs --system etcd, whose leases it models; omit it for " + conditions.system());
+        if (conditions.isPlugin() || !hasLeases(conditions.timeouts())) {
+            String supported = Conditions.tunableSystems(conditions.plugins()).entrySet().stream()
+                    .filter(system -> hasLeases(system.getValue()))
+                    .map(system -> "--system " + system.getKey())
+                    .collect(Collectors.joining(" or "));
+            throw new IllegalArgumentException("session-timeout needs "
+                    + (supported.isEmpty() ? "a system with leases" : supported + ", whose leases it models")
+                    + "; omit it for " + conditions.system());
         }
+    }
+
+    private static boolean hasLeases(TimeoutModel model) {
+        return model.minLeaseTtl(model.defaults()).isPresent();
     }
 
     /** Returns the problems that are evident without starting a cluster; empty if the timeout may work. */
     public List<String> staticProblems() {
         if (session.toMillis() % 1000 != 0) {
-            return List.of("etcd lease TTLs are whole seconds; use " + Timeouts.format(wholeSeconds(session)) + ".");
+            return List.of(conditions.timeouts().displayName() + " lease TTLs are whole seconds; use "
+                    + Timeouts.format(wholeSeconds(session)) + ".");
         }
-        // etcd raises shorter TTLs to this minimum (server.go: minTTL), so that leases outlive an election.
-        Duration effectiveTtl = Grid.max(
-                session, wholeSeconds(timeouts.election().multipliedBy(3).dividedBy(2)));
+        Duration effectiveTtl =
+                Grid.max(session, conditions.timeouts().minLeaseTtl(timeouts).orElse(session));
         return pause.compareTo(effectiveTtl) < 0
                 ? List.of()
                 : List.of("The session timeout (" + Timeouts.format(effectiveTtl) + ") is not above the pause ("
@@ -84,7 +95,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         return new Result(Verdict.VALID, List.of());
     }
 
-    /** Returns the simulated fraction of leases that expire during a client pause, at the TTL that etcd granted. */
+    /** Returns the simulated fraction of leases that expire during a client pause, at the granted TTL. */
     public double simulated(KeepAliveClients.Result measurement, long seed) {
         return SessionForecast.withDefaultKeepAlive(conditions, Grid.max(session, measurement.grantedTtl()))
                 .expired(pause, seed);

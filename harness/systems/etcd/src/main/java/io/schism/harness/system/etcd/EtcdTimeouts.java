@@ -118,9 +118,9 @@ final class EtcdTimeouts implements TimeoutModel {
     @Override
     public List<String> sideEffects(Timeouts current, Timeouts proposed) {
         List<String> effects = new ArrayList<>();
-        if (minLeaseTtl(proposed) != minLeaseTtl(current)) {
-            effects.add("The minimum lease TTL becomes " + minLeaseTtl(proposed) + " s (now " + minLeaseTtl(current)
-                    + " s), so locks and sessions of dead clients last at least that long.");
+        if (minLeaseSeconds(proposed) != minLeaseSeconds(current)) {
+            effects.add("The minimum lease TTL becomes " + minLeaseSeconds(proposed) + " s (now "
+                    + minLeaseSeconds(current) + " s), so locks and sessions of dead clients last at least that long.");
         }
         if (proposed.election().multipliedBy(2).compareTo(RENEW_DEADLINE) > 0) {
             effects.add("A failover can outlast the 10 s in which Kubernetes controllers must renew their leader"
@@ -129,8 +129,13 @@ final class EtcdTimeouts implements TimeoutModel {
         return effects;
     }
 
+    @Override
+    public Optional<Duration> minLeaseTtl(Timeouts timeouts) {
+        return Optional.of(Duration.ofSeconds(minLeaseSeconds(timeouts)));
+    }
+
     /** Returns the shortest TTL that etcd grants, in seconds: 1.5 election timeouts in whole ticks, rounded up. */
-    private static long minLeaseTtl(Timeouts timeouts) {
+    private static long minLeaseSeconds(Timeouts timeouts) {
         long ticks = timeouts.election().dividedBy(timeouts.heartbeat());
         return (timeouts.heartbeat().multipliedBy(3 * ticks / 2).toMillis() + 999) / 1000;
     }

@@ -61,7 +61,8 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
             if (measurement != null) {
                 Disruption.of(check.pause()).forEach(disruption -> out.println(summarize(disruption, measurement)));
                 if (measurement.grantedTtl().compareTo(check.session()) > 0) {
-                    out.println("etcd granted " + Timeouts.format(measurement.grantedTtl())
+                    out.println(check.conditions().timeouts().displayName() + " granted "
+                            + Timeouts.format(measurement.grantedTtl())
                             + " instead: the minimum TTL is 1.5 election timeouts.");
                 }
                 if (!machine.isEmpty()) {
