@@ -16,6 +16,14 @@ public interface NodeRequirements {
         return 0;
     }
 
+    /**
+     * Returns whether nodes send UDP to each other; false by default. The proxies between local nodes see only TCP, so
+     * such a system has no network faults under {@code --env local}, and campaigns plan none there.
+     */
+    default boolean peersUseUdp() {
+        return false;
+    }
+
     /** Returns the delay between consecutive node starts when the cluster first boots; zero by default. */
     default Duration startInterval() {
         return Duration.ZERO;

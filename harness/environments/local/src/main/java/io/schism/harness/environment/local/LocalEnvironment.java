@@ -222,7 +222,7 @@ public final class LocalEnvironment implements Environment {
 
     @Override
     public NetworkControl network() {
-        return proxy;
+        return layout.udpPeers() ? new UdpNetwork() : proxy;
     }
 
     @Override

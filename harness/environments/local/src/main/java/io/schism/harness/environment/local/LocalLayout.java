@@ -14,8 +14,10 @@ import java.util.stream.IntStream;
  * @param dataDirectory contains a data directory for each node; deleted after the run
  * @param keepData whether to keep the data directories after the run
  * @param peerPorts the number of ports per node that peers connect to with plain TCP
+ * @param udpPeers whether peers exchange UDP, which bypasses the proxies
  */
-public record LocalLayout(List<Node> nodes, Path nodesDirectory, Path dataDirectory, boolean keepData, int peerPorts) {
+public record LocalLayout(
+        List<Node> nodes, Path nodesDirectory, Path dataDirectory, boolean keepData, int peerPorts, boolean udpPeers) {
     public LocalLayout {
         nodes = nodes.stream().sorted().toList();
         if (nodes.isEmpty() || new HashSet<>(nodes).size() != nodes.size() || nodes.contains(Node.CLIENTS)) {
@@ -34,7 +36,7 @@ public record LocalLayout(List<Node> nodes, Path nodesDirectory, Path dataDirect
 
     /** Returns a layout like {@link #of(int, Path)} for the given nodes. */
     public static LocalLayout of(List<Node> nodes, Path runDirectory) {
-        return new LocalLayout(nodes, runDirectory.resolve("nodes"), runDirectory.resolve("data"), false, 0);
+        return new LocalLayout(nodes, runDirectory.resolve("nodes"), runDirectory.resolve("data"), false, 0, false);
     }
 
     /** Returns the name of the run directory. */
@@ -47,11 +49,16 @@ public record LocalLayout(List<Node> nodes, Path nodesDirectory, Path dataDirect
 
     /** Returns a copy that keeps the data directories after the run. */
     public LocalLayout keepingData() {
-        return new LocalLayout(nodes, nodesDirectory, dataDirectory, true, peerPorts);
+        return new LocalLayout(nodes, nodesDirectory, dataDirectory, true, peerPorts, udpPeers);
     }
 
     /** Returns a copy with the given number of plain TCP peer ports per node. */
     public LocalLayout withPeerPorts(int number) {
-        return new LocalLayout(nodes, nodesDirectory, dataDirectory, keepData, number);
+        return new LocalLayout(nodes, nodesDirectory, dataDirectory, keepData, number, udpPeers);
+    }
+
+    /** Returns a copy that states whether peers exchange UDP. */
+    LocalLayout withUdpPeers(boolean udp) {
+        return new LocalLayout(nodes, nodesDirectory, dataDirectory, keepData, peerPorts, udp);
     }
 }

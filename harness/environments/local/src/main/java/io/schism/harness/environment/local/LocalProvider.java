@@ -38,8 +38,9 @@ public final class LocalProvider implements EnvironmentProvider {
     @Override
     public Environment create(EnvironmentRequest request) {
         NodeRequirements requirements = NodeRequirements.of(request.database());
-        LocalLayout layout =
-                LocalLayout.of(request.nodes(), request.directory()).withPeerPorts(requirements.tcpPeerPorts());
+        LocalLayout layout = LocalLayout.of(request.nodes(), request.directory())
+                .withPeerPorts(requirements.tcpPeerPorts())
+                .withUdpPeers(requirements.peersUseUdp());
         Optional<NodeDisks> disks = request.disks()
                 ? Optional.of(NodeDisks.create(layout.nodes(), request.directory(), false))
                 : Optional.empty();
