@@ -1,3 +1,5 @@
+import io.schism.harness.bugs.KnownBug;
+import io.schism.harness.bugs.KnownBugs;
 import io.schism.harness.custom.LeadershipTransfer;
 import io.schism.harness.custom.ProcessNode;
 import io.schism.harness.custom.Reconfigurable;
@@ -11,7 +13,10 @@ import java.util.stream.Collectors;
 
 /** Tells Schism how to start a {@link JraftNode}. The base class supplies the client. */
 public class JraftStore extends StateMachineCluster
-        implements ElectionTimeout, Reconfigurable, LeadershipTransfer, SnapshotTrigger {
+        implements ElectionTimeout, Reconfigurable, LeadershipTransfer, SnapshotTrigger, KnownBugs {
+    private static final String SHORT_RUN =
+            "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
+
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         return List.of(
@@ -49,7 +54,7 @@ public class JraftStore extends StateMachineCluster
         return Duration.ofMillis(Long.parseLong(setting("election-ms")));
     }
 
-    // Everything below is optional. Each method enables more faults.
+    // Everything below is optional. It enables more faults, and lets Schism reproduce two known bugs.
 
     @Override
     public List<String> members(String node) {
@@ -79,6 +84,30 @@ public class JraftStore extends StateMachineCluster
     @Override
     protected List<String> snapshotFiles() {
         return List.of("glob:snapshot/snapshot_*/keys");
+    }
+
+    /** Returns the bugs that {@code schism bugs} reproduces. Their plans are in {@code META-INF/schism/plans}. */
+    @Override
+    public List<KnownBug> knownBugs() {
+        return List.of(
+                KnownBug.entry(
+                                "jraft-reads-while-replacing",
+                                "SOFAJRaft 1.4.1, default reads",
+                                "partition, member replacement")
+                        .breaks("linearizable reads", """
+                                While a member is replaced in a single configuration change, the leader confirms its \
+                                leadership with the new configuration only. Two members of the old configuration may \
+                                already have elected another leader. The control run does not change the membership""")
+                        .reproduction(SHORT_RUN + "replace-during-partition")
+                        .control(SHORT_RUN + "partition-new-leader")
+                        .reproduced(4, 5, 26),
+                KnownBug.entry("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
+                        .breaks("linearizable lease reads", """
+                                A follower that has just restarted does not know the current leader and grants its \
+                                vote immediately, so a new leader is elected before the old leader's lease expires""")
+                        .reproduction(SHORT_RUN + "quick-restart --set read=lease")
+                        .control(SHORT_RUN + "quick-restart")
+                        .reproduced(2, 5, 27));
     }
 
     private static String addresses(List<ProcessNode> nodes) {

@@ -54,9 +54,8 @@ public record KnownBug(
      * @param description the required software; empty to derive it from the versions and the command lines
      * @param versions the affected versions, one of which the system's default binary must have; empty for any
      * @param hint how to install the first of these versions
-     * @param plugin the value of {@code --plugin} that provides the system; empty if it is installed with Schism
      */
-    public record Requirement(String description, List<String> versions, String hint, Optional<String> plugin) {
+    public record Requirement(String description, List<String> versions, String hint) {
         /** Requires only the system, and the binaries that the command lines name. */
         public static final Requirement SYSTEM = described("");
 
@@ -66,12 +65,12 @@ public record KnownBug(
 
         /** Returns a requirement that is only described, because it needs no check. */
         public static Requirement described(String description) {
-            return new Requirement(description, List.of(), "", Optional.empty());
+            return new Requirement(description, List.of(), "");
         }
 
         /** Requires that the system's default binary has one of these versions. */
         public static Requirement defaultBinary(String hint, String... versions) {
-            return new Requirement("", List.of(versions), hint, Optional.empty());
+            return new Requirement("", List.of(versions), hint);
         }
     }
 
@@ -168,9 +167,7 @@ public record KnownBug(
 
     /** Returns the command line for a run with these arguments. */
     public String command(List<String> arguments) {
-        return CommandLine.schism(List.of())
-                + requirement.plugin().map(path -> "--plugin " + path + " ").orElse("") + "test "
-                + String.join(" ", arguments);
+        return CommandLine.schism(List.of()) + "test " + String.join(" ", arguments);
     }
 
     /** Describes the software required to reproduce the bug. */

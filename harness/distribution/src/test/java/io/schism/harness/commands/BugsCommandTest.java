@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.campaign.BugCatalog;
-import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.plugin.Plugins;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +104,7 @@ class BugsCommandTest {
         CommandRun run = CommandRun.of("bugs", "heisenbug");
 
         assertThat(run.exit()).isEqualTo(64);
-        assertThat(run.err()).contains("heisenbug").contains("ratis-default-reads");
+        assertThat(run.err()).contains("heisenbug", "--plugin", "ratis-default-reads");
     }
 
     @Test
@@ -125,13 +124,5 @@ class BugsCommandTest {
                 .hasValueSatisfying(line -> assertThat(line)
                         .contains(bug.name(), "3.4.23 or 3.5.16", "but found 3.5.30", "schism fetch etcd 3.4.23")
                         .hasLineCount(1));
-    }
-
-    @Test
-    void explainsHowToBuildRequiredExample() {
-        CommandRun run = CommandRun.of("bugs", "jraft-lease-reads");
-
-        assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());
-        assertThat(run.err()).contains("examples/sofajraft/README.md", "--plugin examples/sofajraft/target");
     }
 }

@@ -14,10 +14,14 @@ import io.schism.harness.system.Settings;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.workloads.catalog.Workloads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,15 +49,30 @@ class KnownBugsTest {
             switch (arguments.get(i)) {
                 case "--workload" -> assertThat(Workloads.named(value).name()).isEqualTo(value);
                 case "--faults" -> FaultCatalog.standard().parse(value);
-                case "--plan" -> assertPlanIsValid(value);
+                case "--plan" ->
+                    assertPlanIsValid(BugPlans.lines(Plugins.installed(), value).orElseThrow());
                 case "--set" ->
                     settings.put(value.substring(0, value.indexOf('=')), value.substring(value.indexOf('=') + 1));
                 default -> {}
             }
         }
         String system = arguments.get(arguments.indexOf("--system") + 1);
-        if (Plugins.installed().systemNames().contains(system)) { // .ci/outside covers the example plug-ins
-            Settings.of(Plugins.installed().system(system).parameters(), settings);
+        Settings.of(Plugins.installed().system(system).parameters(), settings);
+    }
+
+    @Test
+    void plansOfTheExamplesAreValid() throws IOException {
+        List<Path> plans = new ArrayList<>();
+        for (String example : List.of("sofajraft", "jgroups-raft")) {
+            try (Stream<Path> files =
+                    Files.list(Path.of("../../examples", example, "src/main/resources/META-INF/schism/plans"))) {
+                files.forEach(plans::add);
+            }
+        }
+
+        assertThat(plans).isNotEmpty();
+        for (Path plan : plans) {
+            assertPlanIsValid(Files.readAllLines(plan));
         }
     }
 
@@ -74,13 +93,13 @@ class KnownBugsTest {
         return commandLines;
     }
 
-    private static void assertPlanIsValid(String name) {
+    private static void assertPlanIsValid(List<String> text) {
         ObjectMapper json = new ObjectMapper();
         List<Map<String, Object>> lines = new ArrayList<>();
-        BugPlans.lines(Plugins.installed(), name).orElseThrow().forEach(line -> {
+        text.forEach(line -> {
             try {
                 lines.add(json.readValue(line, new TypeReference<Map<String, Object>>() {}));
-            } catch (java.io.IOException e) {
+            } catch (IOException e) {
                 throw new AssertionError(line, e);
             }
         });

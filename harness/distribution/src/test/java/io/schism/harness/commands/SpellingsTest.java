@@ -13,6 +13,8 @@ import io.schism.nemesis.schedule.Aliases.Alias;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Target;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +38,7 @@ class SpellingsTest {
 
     @ParameterizedTest
     @MethodSource("aliases")
-    void resolvesEveryAliasToANameThatExists(Alias alias) {
+    void resolvesEveryAliasToANameThatExists(Alias alias) throws IOException {
         String old = alias.spelling();
         String current = alias.current();
         FaultCatalog catalog = FaultCatalog.standard();
@@ -74,10 +76,21 @@ class SpellingsTest {
             case PLAN_PREFIX ->
                 assertThat(BugPlans.lines(Plugins.installed(), old + "power-failure"))
                         .isPresent();
-            case PLAN ->
-                assertThat(BugPlans.lines(Plugins.installed(), "builtin:" + old))
-                        .isPresent()
-                        .isEqualTo(BugPlans.lines(Plugins.installed(), "builtin:" + current));
+            case PLAN -> {
+                // Some plans belong to the SOFAJRaft example.
+                URL[] example = {
+                    Path.of("../../examples/sofajraft/src/main/resources")
+                            .toUri()
+                            .toURL()
+                };
+                try (var loader =
+                        new URLClassLoader(example, Plugins.installed().classLoader())) {
+                    Plugins plugins = Plugins.load(loader, List.of());
+                    assertThat(BugPlans.lines(plugins, "builtin:" + old))
+                            .isPresent()
+                            .isEqualTo(BugPlans.lines(plugins, "builtin:" + current));
+                }
+            }
             case SETTING -> {
                 Map<String, String> settings = Map.of(old.split("=")[0], old.split("=")[1]);
                 assertThat(Settings.of(

@@ -18,18 +18,14 @@ public final class BugCatalog {
 
     private final List<DatabaseProvider> providers;
 
-    private BugCatalog(List<KnownBugs> systems, List<DatabaseProvider> providers) {
+    private BugCatalog(List<DatabaseProvider> providers) {
         this.providers = providers;
-        this.systems = systems;
+        this.systems = providers.stream().map(KnownBugs::of).toList();
     }
 
-    /** Returns the catalog of the systems in a registry, followed by those of the example plug-ins. */
+    /** Returns the catalog of the systems in a registry. */
     public static BugCatalog of(Plugins plugins) {
-        KnownBugs examples = () -> ExampleBugs.ALL;
-        return new BugCatalog(
-                Stream.concat(plugins.systems().stream().map(KnownBugs::of), Stream.of(examples))
-                        .toList(),
-                plugins.systems());
+        return new BugCatalog(plugins.systems());
     }
 
     /**
@@ -73,8 +69,9 @@ public final class BugCatalog {
         return all().stream()
                 .filter(bug -> bug.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no bug " + name + "; choose one of "
-                        + all().stream().map(KnownBug::name).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no bug " + name + "; add the --plugin that describes it, or choose one of "
+                                + all().stream().map(KnownBug::name).collect(Collectors.joining(", "))));
     }
 
     /**

@@ -95,8 +95,7 @@ public final class BugsCommand extends Subcommand {
                 if (refusal.isPresent()) {
                     err().println("schism: " + refusal.get());
                     err().flush();
-                    skipped |=
-                            bug.requirement().plugin().isEmpty() || !names.isEmpty(); // example plug-ins are optional
+                    skipped = true;
                     continue;
                 }
                 out.print((reports.isEmpty() ? "" : "\n") + details(bug));
@@ -243,8 +242,7 @@ public final class BugsCommand extends Subcommand {
 
     /** Returns the command line of a run. It names the plug-in of this invocation if that provides the system. */
     private String command(KnownBug bug, List<String> arguments) {
-        if (!plugins().systemNames().contains(bug.system())
-                || Plugins.installed().systemNames().contains(bug.system())) {
+        if (Plugins.installed().systemNames().contains(bug.system())) {
             return bug.command(arguments);
         }
         return CommandLine.schism(Stream.of(globalOptions(), List.of("test"), arguments)
