@@ -52,7 +52,7 @@ public interface Cluster {
     }
 
     /** Returns the version of the software under test, for reports; empty by default. Called before {@link #start}. */
-    default String version() {
+    default String softwareVersion() {
         return "";
     }
 

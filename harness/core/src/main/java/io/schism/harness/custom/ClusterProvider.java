@@ -145,7 +145,7 @@ record ClusterProvider(String name, Cluster cluster, boolean alreadyRunning)
         @Override
         public Map<String, String> description() {
             Map<String, String> description = new LinkedHashMap<>(Database.super.description());
-            description.put("version", cluster.version());
+            description.put("version", cluster.softwareVersion());
             return description;
         }
 

@@ -48,7 +48,7 @@ class ClusterProviderTest {
         }
 
         @Override
-        public String version() {
+        public String softwareVersion() {
             return "1.2.3";
         }
     }
