@@ -119,8 +119,10 @@ class ArchitectureTest {
                         "io.schism.workloads.SessionWorkload.open(io.schism.workloads.client.SessionFactory, int)")
                 .should(ArchCondition.from(DescribedPredicate.<JavaMethod>describe(
                         "create an exception in a default method",
+                        // By name, because archunit.properties leaves the supertypes of JDK classes unresolved.
                         method -> method.getConstructorCallsFromSelf().stream()
-                                .anyMatch(call -> call.getTargetOwner().isAssignableTo(Throwable.class)))))),
+                                .anyMatch(
+                                        call -> call.getTargetOwner().getName().matches(".*(Exception|Error)")))))),
         NOTHING_IS_NAMED_AFTER_ITS_SHAPE(() -> noClasses()
                 .should()
                 .resideInAnyPackage("..util..", "..utils..", "..common..", "..helper..", "..helpers..", "..manager.."));
