@@ -63,9 +63,9 @@ final class RatisSystem
                 Administration,
                 Snapshots {
     /**
-     * Command for a small, fast-starting JVM from the same JDK as the harness. Every node compiles the same methods
-     * again after each start, which by default takes a third of a short run's CPU time. Nodes therefore compile later
-     * and inline less.
+     * Command for a small, fast-starting JVM from the same JDK as the harness. A request passes through thousands of
+     * methods, and a node serves few requests in a short run. With the default thresholds, most of these methods would
+     * stay in the interpreter.
      */
     private static final List<String> JAVA_COMMAND = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -74,9 +74,7 @@ final class RatisSystem
             "-Xss512k",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-XX:CompileThresholdScaling=3",
-            "-XX:C1MaxInlineSize=12",
-            "-XX:C1MaxInlineLevel=3",
+            "-XX:CompileThresholdScaling=0.04",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-UsePerfData",
