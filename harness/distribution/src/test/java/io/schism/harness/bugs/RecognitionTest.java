@@ -164,7 +164,8 @@ class RecognitionTest {
         "pause,     22.5, resembles etcd-leases-after-pause",
         "pause,     26,   resembles etcd-leases-after-pause",
         "partition, 22.5, resembles etcd-leases-after-partition",
-        "partition, 26,   etcd-leases-after-partition"
+        "partition, 26,   etcd-leases-after-partition",
+        "partition, 31.5, resembles etcd-leases-after-partition"
     })
     void confirmsEarlyExpiryAfterAnotherElectionOnlyIfQueuedRevocationsAreDue(
             String fault, double expirySecond, String expected) {

@@ -193,8 +193,8 @@ enum EtcdSymptom implements Symptom {
                 .sorted()
                 .toList();
         // A lease that ends right after a further election points to the newly elected leader, unless the old leader's
-        // queued revocations are due.
-        boolean due = this == PARTITIONED_LEADER_REVOKES && violation.time() - cause.from() >= REVOCATION_TIMEOUT;
+        // first revocations are timing out, which releases those queued behind them.
+        boolean due = this == PARTITIONED_LEADER_REVOKES && (violation.time() - cause.from()) / REVOCATION_TIMEOUT == 1;
         if (elected.isEmpty()
                 || (!due && elected.stream().skip(1).anyMatch(time -> violation.time() - time < TAKEOVER))) {
             return Optional.of("the lease ended right after another election");

@@ -174,7 +174,7 @@ enum ServerSymptom implements Symptom {
                 .filter(txn -> txn.then().size() <= 2);
     }
 
-    /** Returns whether another request that may write the key was in flight, or indeterminate, during the call. */
+    /** Returns whether another request that may write the key was in flight, or had recently timed out. */
     private static boolean racesWithAWrite(RecordedCall call, String key, Violation violation) {
         long start = call.invocation().index();
         long end = Objects.requireNonNull(call.completion()).index();
@@ -182,7 +182,8 @@ enum ServerSymptom implements Symptom {
                 .filter(other -> other.invocation().index() != start
                         && other.invocation().index() < end)
                 .filter(other -> other.completion() == null
-                        || other.outcome() == Operation.Type.INFO
+                        || (other.outcome() == Operation.Type.INFO
+                                && call.invocation().time() - other.completion().time() < RECENT)
                         || other.completion().index() > start)
                 .map(other -> request(other.invocation()))
                 .anyMatch(other ->
