@@ -5,6 +5,7 @@ import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -78,6 +79,8 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
             nodes.stream()
                     .filter(node -> processes.state(node) == State.RUNNING)
                     .forEach(node -> results.put(node.name(), admin.perform(action, node)));
+        } catch (PartialInjectionException e) {
+            throw e;
         } catch (FaultException e) {
             throw new FaultSkippedException(e);
         }

@@ -115,7 +115,12 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
      * @throws FaultException if the request fails
      */
     public <T> T call(Node node, String action, Function<C, T> request) {
-        try (C channel = channels.apply(node, CHANGE_TIMEOUT)) {
+        return call(node, action, CHANGE_TIMEOUT, request);
+    }
+
+    /** Like {@link #call(Node, String, Function)}, with the given timeout for each request. */
+    public <T> T call(Node node, String action, Duration timeout, Function<C, T> request) {
+        try (C channel = channels.apply(node, timeout)) {
             return request.apply(channel);
         } catch (StoreException e) {
             throw new FaultException(node + " failed to " + action + ": " + e.getMessage(), e);

@@ -11,10 +11,12 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,9 @@ import java.util.stream.Collectors;
 
 /** Maintenance operations on etcd members: compaction, defragmentation, snapshots and leadership transfer. */
 final class EtcdMaintenance implements AdminControl {
+    /** Long enough for a large database, and shorter than the nemesis's timeout for an injection. */
+    private static final Duration DEFRAGMENT_TIMEOUT = Duration.ofSeconds(25);
+
     private final OperatorClient<PinnedChannel> operator;
 
     EtcdMaintenance(OperatorClient<PinnedChannel> operator) {
@@ -35,11 +40,12 @@ final class EtcdMaintenance implements AdminControl {
 
     @Override
     public String perform(Action action, Node node) {
-        return operator.call(node, action.id(), channel -> switch (action) {
-            case COMPACT -> compact(channel);
-            case DEFRAGMENT -> defragment(channel);
-            case SNAPSHOT -> snapshot(channel);
-        });
+        return switch (action) {
+            case COMPACT -> operator.call(node, action.id(), channel -> compact(channel));
+            case DEFRAGMENT ->
+                operator.call(node, action.id(), DEFRAGMENT_TIMEOUT, channel -> defragment(node, channel));
+            case SNAPSHOT -> operator.call(node, action.id(), channel -> snapshot(channel));
+        };
     }
 
     /** Compacts to the current revision, and verifies that reading the previous revision now fails as compacted. */
@@ -78,9 +84,21 @@ final class EtcdMaintenance implements AdminControl {
                         .build());
     }
 
-    private static String defragment(PinnedChannel channel) {
+    private static String defragment(Node node, PinnedChannel channel) {
         long before = EtcdMembers.status(channel).getDbSize();
-        var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
+        long start = System.nanoTime();
+        try {
+            var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
+        } catch (StoreException e) {
+            if (System.nanoTime() - start < DEFRAGMENT_TIMEOUT.toNanos()) {
+                throw e;
+            }
+            // The member goes on and serves nothing meanwhile. What follows from that must not count against it.
+            throw new PartialInjectionException(new FaultException(
+                    node + " did not finish defragmenting within " + DEFRAGMENT_TIMEOUT.toSeconds()
+                            + " s; use a smaller --preload",
+                    e));
+        }
         return String.format(
                 Locale.ROOT,
                 "defragmented from %,d to %,d bytes",
