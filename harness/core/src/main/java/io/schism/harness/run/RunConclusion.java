@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import java.util.function.Consumer;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -45,14 +46,18 @@ final class RunConclusion {
     /**
      * Writes the verdict, then labels it with the known bug that the run matches, if any, and writes the report. The
      * verdict remains even if labeling or reporting fails.
+     *
+     * @param progressLog is told if a preliminary report exists before the labeling
      */
-    RunOutcome write(CheckResult result, Function<RunRecord, Classification> recognition) {
+    RunOutcome write(CheckResult result, Function<RunRecord, Classification> recognition, Consumer<String> progressLog) {
         directory.writeVerdict(result, List.copyOf(notes));
         int written = notes.size();
         RunRecord record = record(result);
         if (!recorder.inMemory() && result.verdict() == Verdict.INVALID) {
             // The comparison reads a long history again, which can take minutes. Let the user start without it.
-            var unused = writeReport(record);
+            if (writeReport(record).isEmpty()) {
+                progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
+            }
         }
         Classification classified = Classification.NONE;
         try {

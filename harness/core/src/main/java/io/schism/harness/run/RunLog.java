@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import java.util.function.Consumer;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -453,12 +454,12 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /** Writes the verdict and the report. Call this after {@link #check}. */
-    RunOutcome conclude(CheckResult result, Function<RunRecord, Classification> recognition) {
+    RunOutcome conclude(CheckResult result, Function<RunRecord, Classification> recognition, Consumer<String> progressLog) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
         Statistics.untested(result).ifPresent(this::note);
         addFinalNotes();
-        return new RunConclusion(directory, finalInfo, recorder, activity, logFormat, notes).write(result, recognition);
+        return new RunConclusion(directory, finalInfo, recorder, activity, logFormat, notes).write(result, recognition, progressLog);
     }
 
     /** Ends the history and closes all files, even if one of them fails. Idempotent. */

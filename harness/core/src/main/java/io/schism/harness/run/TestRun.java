@@ -451,13 +451,6 @@ public final class TestRun {
                 log.check(Optional.ofNullable(replicaChecker), systemCheckers, verdict.findings()),
                 configuration.timeLimit());
         progress.enter(Phase.REPORTING);
-        return log.conclude(configuration.limits().addTo(result), run -> {
-            Path report = log.directory().reportFile();
-            if (Files.exists(report)) {
-                progressLog.accept("invalid, see " + report + "; comparing the violations with known bugs");
-            }
-            return Recognition.classify(
-                    run, log.recorder(), KnownBugs.of(configuration.system()), checkers(), budget());
-        });
+        return log.conclude(configuration.limits().addTo(result), run -> Recognition.classify(run, log.recorder(), KnownBugs.of(configuration.system()), checkers(), budget()), progressLog);
     }
 }

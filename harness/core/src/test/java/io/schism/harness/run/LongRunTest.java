@@ -109,7 +109,7 @@ class LongRunTest {
                 }
             }
             CheckResult result = log.check(Optional.empty(), List.of(), List.of());
-            return log.conclude(result, run -> Classification.NONE);
+            return log.conclude(result, run -> Classification.NONE, line -> {});
         }
     }
 }
