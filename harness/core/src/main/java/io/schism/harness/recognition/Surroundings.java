@@ -26,9 +26,12 @@ final class Surroundings {
     }
 
     Violation of(Evidence evidence) {
+        if (!run.isExcerpt()) {
+            return new Violation(run, evidence);
+        }
         long size = run.activity().size();
         long index = Excerpt.index(evidence, size).orElse(-1L);
-        if (!run.isExcerpt() || index < 0) {
+        if (index < 0) {
             return new Violation(run, evidence);
         }
         if (anchor < 0 || Math.abs(index - anchor) > Excerpt.MARGIN / 2) {
