@@ -1,5 +1,6 @@
 package io.schism.nemesis.operator;
 
+import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -28,7 +29,10 @@ import java.util.stream.Collectors;
  * The action runs on one node at a time, and each result is recorded. There is nothing to heal.
  *
  * <h2>Failure modes</h2>
- * Nodes stopped by other faults are ignored. The fault is skipped if a node does not respond.
+ * Nodes stopped by other faults are ignored, and the first error ends the fault. It is skipped only if the action
+ * definitely ran nowhere, because the checkers excuse some anomalies during a fault. If no node confirmed the action, the
+ * fault is injected but unverified. A defragmentation that times out blocks its node for an unknown time, and is a
+ * partial injection.
  */
 record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
@@ -75,14 +79,29 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
     @Override
     public ActiveFault inject() {
         Map<String, Object> results = new LinkedHashMap<>();
-        try {
-            nodes.stream()
-                    .filter(node -> processes.state(node) == State.RUNNING)
-                    .forEach(node -> results.put(node.name(), admin.perform(action, node)));
-        } catch (PartialInjectionException e) {
-            throw e;
-        } catch (FaultException e) {
-            throw new FaultSkippedException(e);
+        boolean confirmed = false;
+        for (Node node : nodes) {
+            if (processes.state(node) != State.RUNNING) {
+                continue;
+            }
+            try {
+                results.put(node.name(), admin.perform(action, node));
+                confirmed = true;
+            } catch (IndeterminateException e) {
+                if (action == Action.DEFRAGMENT && e.timedOut()) {
+                    throw new PartialInjectionException(new FaultException(
+                            e.getMessage() + "; it may serve no requests until it is done, so use a smaller --preload",
+                            e));
+                }
+                results.put(node.name(), "outcome unknown: " + e.getMessage());
+                break;
+            } catch (FaultException e) {
+                if (!confirmed) {
+                    throw new FaultSkippedException(e);
+                }
+                results.put(node.name(), String.valueOf(e.getMessage()));
+                break;
+            }
         }
         if (results.isEmpty()) {
             throw new FaultSkippedException("no target was running (" + Node.names(nodes) + ")");
@@ -90,6 +109,7 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
         String message = results.entrySet().stream()
                 .map(result -> result.getKey() + ": " + result.getValue())
                 .collect(Collectors.joining("; "));
-        return ActiveFault.of(() -> new Verification(true, message, results), () -> {});
+        Verification verification = new Verification(confirmed, message, results);
+        return ActiveFault.of(() -> verification, () -> {});
     }
 }

@@ -79,7 +79,7 @@ final class FaultEvents {
     }
 
     /**
-     * Records a fault injection that failed after it began destroying data. The summary lists this problem first,
+     * Records a fault injection that failed with an effect that cannot be undone. The summary lists this problem first,
      * because it may have caused all other problems of the run.
      */
     synchronized void partiallyInjected(

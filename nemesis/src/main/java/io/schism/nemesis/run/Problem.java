@@ -25,8 +25,8 @@ public record Problem(
         /** The fault could not be injected. */
         NOT_INJECTED("not-injected"),
         /**
-         * The injection failed after it began destroying data. Later anomalies are not attributed to the system under
-         * test.
+         * The injection failed with an effect that cannot be undone. Later anomalies are not attributed to the system
+         * under test.
          */
         PARTIALLY_INJECTED("partially-injected"),
         /** The fault was verified at first, but was no longer in effect when it was due to be healed. */

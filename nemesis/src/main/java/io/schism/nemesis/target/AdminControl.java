@@ -27,6 +27,7 @@ public interface AdminControl {
      * Runs the action on a node.
      *
      * @return a description of the result, such as {@code "compacted up to revision 1204"}
+     * @throws io.schism.nemesis.IndeterminateException if the node may have run the action, or may still be running it
      * @throws io.schism.nemesis.FaultException if the action failed
      */
     String perform(Action action, Node node);

@@ -1,5 +1,6 @@
 package io.schism.harness.system;
 
+import io.schism.nemesis.IndeterminateException;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
@@ -112,7 +113,9 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
      * Sends a potentially slow request to one node.
      *
      * @param action the action for error messages, as a verb phrase such as {@code "defragment"}
-     * @throws FaultException if the request fails
+     * @throws IndeterminateException if the request fails with an error that is not {@linkplain StoreException#definite
+     *     definite}
+     * @throws FaultException if the request definitely had no effect
      */
     public <T> T call(Node node, String action, Function<C, T> request) {
         return call(node, action, CHANGE_TIMEOUT, request);
@@ -123,7 +126,10 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
         try (C channel = channels.apply(node, timeout)) {
             return request.apply(channel);
         } catch (StoreException e) {
-            throw new FaultException(node + " failed to " + action + ": " + e.getMessage(), e);
+            String message = node + " failed to " + action + ": " + e.getMessage();
+            throw e.definite()
+                    ? new FaultException(message, e)
+                    : new IndeterminateException(message, e.kind() == StoreException.Kind.TIMEOUT, e);
         }
     }
 

@@ -11,7 +11,6 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.StoreException;
@@ -43,14 +42,14 @@ final class EtcdMaintenance implements AdminControl {
         return switch (action) {
             case COMPACT -> operator.call(node, action.id(), channel -> compact(channel));
             case DEFRAGMENT ->
-                operator.call(node, action.id(), DEFRAGMENT_TIMEOUT, channel -> defragment(node, channel));
+                operator.call(node, action.id(), DEFRAGMENT_TIMEOUT, channel -> defragment(channel));
             case SNAPSHOT -> operator.call(node, action.id(), channel -> snapshot(channel));
         };
     }
 
     /** Compacts to the current revision, and verifies that reading the previous revision now fails as compacted. */
     private static String compact(PinnedChannel channel) {
-        long revision = EtcdMembers.revision(channel);
+        long revision = StoreException.beforeWrite(() -> EtcdMembers.revision(channel));
         try {
             var unused = channel.call(
                     KVGrpc.getCompactMethod(),
@@ -84,30 +83,18 @@ final class EtcdMaintenance implements AdminControl {
                         .build());
     }
 
-    private static String defragment(Node node, PinnedChannel channel) {
-        long before = EtcdMembers.status(channel).getDbSize();
-        long start = System.nanoTime();
-        try {
-            var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
-        } catch (StoreException e) {
-            if (System.nanoTime() - start < DEFRAGMENT_TIMEOUT.toNanos()) {
-                throw e;
-            }
-            // The member goes on and serves nothing meanwhile. What follows from that must not count against it.
-            throw new PartialInjectionException(new FaultException(
-                    node + " did not finish defragmenting within " + DEFRAGMENT_TIMEOUT.toSeconds()
-                            + " s; use a smaller --preload",
-                    e));
-        }
+    private static String defragment(PinnedChannel channel) {
+        long before = StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getDbSize();
+        var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         return String.format(
                 Locale.ROOT,
                 "defragmented from %,d to %,d bytes",
                 before,
-                EtcdMembers.status(channel).getDbSize());
+                StoreException.afterWrite(() -> EtcdMembers.status(channel)).getDbSize());
     }
 
     private static String snapshot(PinnedChannel channel) {
-        long revision = EtcdMembers.status(channel).getHeader().getRevision();
+        long revision = StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getHeader().getRevision();
         long bytes = channel.collect(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()).stream()
                 .mapToLong(part -> part.getBlob().size())
                 .sum();
