@@ -205,12 +205,14 @@ final class FaultRun implements Runnable {
         long end = System.nanoTime() + planned.hold().toNanos();
         long verifyDeadline = end + options.verifyGracePeriod().toNanos();
         long lastCheck = System.nanoTime();
+        boolean maskedBefore = activeFaults.isMasked(planned.id());
         Verification verification = verify(activeFault);
         Verification reported = null;
         while (true) {
-            // Extend the verification deadline while another fault hides this fault's effect.
+            // Extend the verification deadline while another fault hides this fault's effect. That fault may have ended
+            // since the measurement began.
             long now = System.nanoTime();
-            if (activeFaults.isMasked(planned.id())) {
+            if (maskedBefore || activeFaults.isMasked(planned.id())) {
                 verifyDeadline += now - lastCheck;
             }
             lastCheck = now;
@@ -221,12 +223,13 @@ final class FaultRun implements Runnable {
             // Once the fault is verified, measure again only at the end of the hold time. Retry if that measurement
             // shows no effect, because a strobing clock shows the correct time half of the time.
             long remaining =
-                    (verification.verified() || verification.idle() ? end : verifyDeadline) - System.nanoTime();
+                    (verification.verified() || verification.idle() ? end : verifyDeadline) - now;
             long sleepNanos = verification.verified() ? remaining : Math.min(remaining, VERIFY_INTERVAL.toNanos());
             boolean retriesDone = measurementErrors == 0 || measurementErrors > MAX_VERIFY_RETRIES;
             if ((remaining <= 0 && retriesDone) || stopped(sleepNanos)) {
                 break;
             }
+            maskedBefore = activeFaults.isMasked(planned.id());
             verification = verify(activeFault);
         }
         recordOutcome(verification, reported);
