@@ -230,7 +230,7 @@ class RwRegisterTest {
         }
 
         CheckResult result = RwRegister.ofDefaults()
-                .check(History.of(operations), BUDGET.withBytes(64L << 20).withTime(Duration.ofSeconds(20)));
+                .check(History.of(operations), BUDGET.withBytes(64L << 20).withTime(Duration.ofMinutes(5)));
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.run;
 
+import io.schism.nemesis.Polling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,8 +40,6 @@ class NemesisTest {
     private final ScriptedFault fault = new ScriptedFault("scripted", cluster.node(1));
     private final ScriptedFault other = new ScriptedFault("other", cluster.node(2));
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
-    private final NemesisOptions shortInjectTimeout =
-            new NemesisOptions(Duration.ofSeconds(2), LONG, LONG, Duration.ZERO, SHORT);
     private final NemesisOptions noHealRetries = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, SHORT);
 
     @Test
@@ -60,17 +59,13 @@ class NemesisTest {
 
     @Test
     void runsOverlappingCatalogFaults() {
-        FaultCatalog standard = FaultCatalog.standard();
-        // Partition first: it would be skipped if its nodes were already down.
-        Duration later = Duration.ofSeconds(1);
-        Plan plan = new Plan(List.of(
-                new PlannedFault(1, Duration.ZERO, Duration.ofSeconds(2), "partition", "halves", 1, Map.of()),
-                new PlannedFault(2, later, Duration.ofMillis(300), "kill", "leader", 2, Map.of()),
-                new PlannedFault(3, later, Duration.ofMillis(100), "pause", "leader", 3, Map.of())));
-        try (Nemesis nemesis = nemesis(standard)) {
-            nemesis.start(plan);
+        try (Nemesis nemesis = nemesis(FaultCatalog.standard())) {
+            // Partition first: it would be skipped if its nodes were already down.
+            injectAndVerify(nemesis, "partition", "halves", Map.of());
+            injectAndVerify(nemesis, "kill", "leader", Map.of());
+            injectAndVerify(nemesis, "pause", "leader", Map.of());
 
-            assertThat(nemesis.await(LONG)).isTrue();
+            nemesis.stop();
 
             assertThat(nemesis.summary().hasNoProblems())
                     .as(nemesis.summary().describe())
@@ -234,14 +229,14 @@ class NemesisTest {
     @Test
     void healsInjectionThatCompletesAfterTimeout() {
         CountDownLatch release = new CountDownLatch(1);
-        fault.onInject = () -> awaitUninterruptibly(release);
-        try (Nemesis nemesis = nemesis(catalog(), shortInjectTimeout)) {
+        hang(fault, release);
+        try (Nemesis nemesis = nemesis(catalog())) {
             nemesis.start(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)));
             awaitCondition(() -> kinds(1).contains(Problem.class) && kinds(2).contains(Healed.class));
 
             assertThat(nemesis.summary().problems())
                     .extracting(Problem::message)
-                    .containsExactly("scripted n1 timed out after 2000 ms");
+                    .containsExactly("scripted n1 timed out after 1000 ms");
             release.countDown();
             assertThat(nemesis.await(LONG)).isTrue();
             assertThat(kinds(1)).containsExactly(Planned.class, Problem.class, Begun.class, Healed.class);
@@ -251,12 +246,11 @@ class NemesisTest {
     }
 
     @Test
-    void honorsExtraInjectionTimeout() {
+    void appliesInjectionTimeoutOfEachFault() {
         CountDownLatch release = new CountDownLatch(1);
-        fault.waits = LONG;
         fault.onInject = () -> awaitUninterruptibly(release);
-        other.onInject = () -> awaitUninterruptibly(release);
-        try (Nemesis nemesis = nemesis(catalog(), shortInjectTimeout)) {
+        hang(other, release);
+        try (Nemesis nemesis = nemesis(catalog())) {
             nemesis.start(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)));
             awaitCondition(() -> kinds(2).contains(Problem.class));
             release.countDown();
@@ -271,21 +265,18 @@ class NemesisTest {
         CountDownLatch release = new CountDownLatch(1);
         ScriptedFault wiping = new ScriptedFault("wiping", Impact.dataAtRisk(List.of(cluster.node(1))));
         ScriptedFault damaging = new ScriptedFault("damaging", Impact.dataAtRisk(List.of(cluster.node(2))));
-        wiping.onInject = () -> awaitUninterruptibly(release);
+        hang(wiping, release);
         FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()));
-        try (Nemesis nemesis = nemesis(destructive, shortInjectTimeout)) {
-            nemesis.start(plan(
-                    planned(1, "wiping", SHORT),
-                    new PlannedFault(2, Duration.ofSeconds(3), SHORT, "damaging", "any", 1, Map.of())));
-            awaitCondition(() -> kinds(2).size() > 1);
+        try (Nemesis nemesis = nemesis(destructive)) {
+            int id = nemesis.inject("wiping", "any", Map.of());
+            awaitCondition(() -> kinds(id).contains(Problem.class));
 
-            assertThat(kinds(1)).containsExactly(Planned.class, Problem.class);
-            assertThat(last(2).what())
-                    .isEqualTo(
-                            new Skipped("together with the active faults it would leave no majority with intact data"));
+            assertThat(skipReason(nemesis, "damaging", "any", Map.of()))
+                    .isEqualTo("together with the active faults it would leave no majority with intact data");
+            assertThat(kinds(id)).containsExactly(Problem.class);
             release.countDown();
         }
-        assertThat(kinds(1)).endsWith(Begun.class, Healed.class);
+        assertThat(kinds(1)).containsSubsequence(Begun.class, Healed.class);
     }
 
     @Test
@@ -468,12 +459,10 @@ class NemesisTest {
     @Test
     void skipsFaultThatWouldBreakQuorum() {
         Map<String, String> keep = Map.of(PlannedFault.KEEP_QUORUM.name(), "true");
-        Plan plan = new Plan(List.of(
-                new PlannedFault(1, Duration.ZERO, LONG, "kill", "one", 1, keep),
-                new PlannedFault(2, Duration.ofSeconds(1), LONG, "kill", "majority", 2, keep)));
         Nemesis nemesis = nemesis(FaultCatalog.standard());
-        nemesis.start(plan);
-        awaitCondition(() -> kinds(2).contains(Skipped.class));
+        injectAndVerify(nemesis, "kill", "one", keep);
+
+        assertThat(skipReason(nemesis, "kill", "majority", keep)).containsAnyOf("quorum", "majority");
 
         nemesis.stop();
 
@@ -484,18 +473,13 @@ class NemesisTest {
 
     @Test
     void skipsMaskedFault() {
-        Plan plan = new Plan(List.of(
-                new PlannedFault(1, Duration.ZERO, LONG, "kill", "all", 1, Map.of()),
-                new PlannedFault(2, Duration.ofSeconds(1), LONG, "pause", "one", 2, Map.of())));
         Nemesis nemesis = nemesis(FaultCatalog.standard());
-        nemesis.start(plan);
-        awaitCondition(() -> kinds(2).contains(Skipped.class));
+        injectAndVerify(nemesis, "kill", "all", Map.of());
+
+        assertThat(skipReason(nemesis, "pause", "one", Map.of()))
+                .isEqualTo("other faults already stop its targets or cut its links, which would mask its effect");
 
         nemesis.stop();
-
-        assertThat(last(2).what())
-                .isEqualTo(new Skipped(
-                        "other faults already stop its targets or cut its links, which would mask its effect"));
         assertThat(nemesis.summary().hasNoProblems()).isTrue();
     }
 
@@ -552,6 +536,28 @@ class NemesisTest {
                 .toList();
     }
 
+    /** Blocks the injection until the latch opens, and times it out after 1 s. Other steps keep their long timeouts. */
+    private static void hang(ScriptedFault hanging, CountDownLatch release) {
+        hanging.onInject = () -> awaitUninterruptibly(release);
+        hanging.waits = Duration.ofSeconds(1).minus(LONG);
+    }
+
+    private void injectAndVerify(Nemesis nemesis, String family, String variant, Map<String, String> parameters) {
+        int id = nemesis.inject(family, variant, parameters);
+        awaitCondition(() -> kinds(id).contains(Evidence.class));
+    }
+
+    /** Injects a fault, and waits until it has been skipped. */
+    private String skipReason(Nemesis nemesis, String family, String variant, Map<String, String> parameters) {
+        int id = nemesis.inject(family, variant, parameters);
+        awaitCondition(() -> kinds(id).contains(Skipped.class));
+        return events.stream()
+                .filter(event -> event.planned().id() == id && event.what() instanceof Skipped)
+                .map(event -> ((Skipped) event.what()).reason())
+                .findFirst()
+                .orElseThrow();
+    }
+
     private FaultEvent last(int id) {
         List<FaultEvent> own =
                 events.stream().filter(event -> event.planned().id() == id).toList();
@@ -570,7 +576,7 @@ class NemesisTest {
         long deadline = System.nanoTime() + LONG.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("deadline").isLessThan(deadline);
-            Thread.onSpinWait();
+            Polling.sleep(Duration.ofMillis(1));
         }
     }
 

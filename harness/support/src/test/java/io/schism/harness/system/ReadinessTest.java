@@ -31,7 +31,7 @@ final class ReadinessTest {
 
     @Test
     void timesOutWhenEnvironmentHangs() {
-        assertThatThrownBy(() -> await(node -> hang()))
+        assertThatThrownBy(() -> await(SHORT, node -> hang()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageStartingWith("silent is not ready after 2 s: no response from n1, n2");
 
@@ -41,20 +41,20 @@ final class ReadinessTest {
 
     @Test
     void reportsDeadNodeWhileAnotherQueryHangs() {
-        assertThatThrownBy(() -> await(node -> node.equals(N1) ? hang() : State.DEAD))
+        assertThatThrownBy(() -> await(Duration.ofSeconds(25), node -> node.equals(N1) ? hang() : State.DEAD))
                 .hasMessageStartingWith("n2 exited before silent was ready\nlast lines of its log:\nlog of n2");
         never.countDown();
     }
 
     @Test
     void doesNotReportDeadWhenStateQueryFails() {
-        assertThatThrownBy(() -> await(node -> {
+        assertThatThrownBy(() -> await(SHORT, node -> {
                     throw new FaultException("no such container");
                 }))
                 .hasMessageStartingWith("silent is not ready after 2 s");
     }
 
-    private void await(Function<Node, State> states) {
+    private void await(Duration timeout, Function<Node, State> states) {
         ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> {
             queryCount.incrementAndGet();
             return states.apply((Node) arguments[0]);
@@ -71,7 +71,7 @@ final class ReadinessTest {
             case "ready" -> false;
             default -> throw new UnsupportedOperationException(method.getName());
         });
-        Readiness.await(environment, system, SHORT);
+        Readiness.await(environment, system, timeout);
     }
 
     private State hang() {

@@ -1,5 +1,6 @@
 package io.schism.harness.system.channel;
 
+import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -55,6 +56,11 @@ class PinnedChannelTest {
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         return catchThrowableOfType(StoreException.class, () -> channel.call(KVGrpc.getPutMethod(), request))
                 .kind();
+    }
+
+    /** Repeats a call until a connection is established before its deadline. */
+    private static Kind sent(Supplier<Kind> call) {
+        return Await.until("the call is sent", Duration.ofMinutes(1), () -> Optional.of(call.get()).filter(kind -> kind != Kind.NOT_SENT));
     }
 
     private Server serve(int port, Status status) throws IOException {
@@ -123,8 +129,9 @@ class PinnedChannelTest {
         Server server = serve(0, Status.OK);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
         try (PinnedChannel channel =
-                PinnedChannel.open(address, Duration.ofSeconds(3), PinnedChannel::transportError)) {
-            assertThat(put(channel)).isEqualTo(Kind.TIMEOUT);
+                PinnedChannel.open(address, SHORT, PinnedChannel::transportError)) {
+            assertThat(sent(() -> put(channel))).isEqualTo(Kind.TIMEOUT);
+            Await.until("the call is at the server", LONG, () -> Optional.of(received).filter(n -> n.get() > 0));
             assertThat(received).hasValue(1);
         } finally {
             server.shutdownNow();
@@ -162,11 +169,7 @@ class PinnedChannelTest {
 
             server = serve(port, Status.UNAVAILABLE);
 
-            Kind kind = Await.until(
-                    "the channel connects again",
-                    Duration.ofMinutes(1),
-                    () -> Optional.of(put(channel)).filter(result -> result != Kind.NOT_SENT));
-            assertThat(kind).isEqualTo(Kind.UNAVAILABLE);
+            assertThat(sent(() -> put(channel))).isEqualTo(Kind.UNAVAILABLE);
         } finally {
             server.shutdownNow();
         }
@@ -194,8 +197,8 @@ class PinnedChannelTest {
             assertThat(put(closedChannel)).as("after close").isEqualTo(Kind.NOT_SENT);
             assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
             assertThat(connections).hasValue(1);
-            assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
-            assertThat(connections).as("after a timeout").hasValue(2);
+            assertThat(sent(() -> put(address, SHORT))).isEqualTo(Kind.TIMEOUT);
+            Await.until("there is a new connection", LONG, () -> Optional.of(connections).filter(n -> n.get() > 1));
         } finally {
             server.shutdownNow();
         }

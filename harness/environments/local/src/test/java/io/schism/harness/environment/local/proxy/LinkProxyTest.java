@@ -192,8 +192,7 @@ final class LinkProxyTest {
             assertThatThrownBy(() -> read(server, 1)).isInstanceOf(IOException.class);
             long once = reset.affected();
             assertThat(once).isPositive();
-            Socket refused = wire.connect();
-            assertThatThrownBy(() -> read(refused, 1)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> read(wire.connect(), 1)).isInstanceOf(IOException.class);
             assertThat(wire.noConnectionArrives()).isTrue();
             assertThat(reset.affected()).isGreaterThan(once);
         }
@@ -318,8 +317,7 @@ final class LinkProxyTest {
     @Test
     void resetsAClientWhoseNodeDoesNotListen() throws IOException {
         wire.serverB.close();
-        Socket client = wire.connect();
-        assertThatThrownBy(() -> read(client, 1)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> read(wire.connect(), 1)).isInstanceOf(IOException.class);
     }
 
     @Test

@@ -26,11 +26,16 @@ final class ProxyFixture implements AutoCloseable {
 
     final LinkProxy proxy = LinkProxy.of(List.of(A, B), new SplittableRandom(7));
     final ServerSocket serverB = server();
-    final InetSocketAddress clientPortB = freeAddress();
-    final InetSocketAddress forwardA = freeAddress();
+    final InetSocketAddress clientPortB;
+    final InetSocketAddress forwardA;
     private final List<AutoCloseable> open = new ArrayList<>();
 
     ProxyFixture() throws IOException {
+        // Hold both ports at once, or the second could repeat the first.
+        try (ServerSocket first = server(); ServerSocket second = server()) {
+            clientPortB = (InetSocketAddress) first.getLocalSocketAddress();
+            forwardA = (InetSocketAddress) second.getLocalSocketAddress();
+        }
         proxy.openClientPort(B, clientPortB, (InetSocketAddress) serverB.getLocalSocketAddress());
         proxy.openForward(A, forwardA, Map.of("b.peer:2380", new LinkProxy.Peer(B, (InetSocketAddress)
                 serverB.getLocalSocketAddress())));
@@ -40,12 +45,6 @@ final class ProxyFixture implements AutoCloseable {
         ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         server.setSoTimeout(TIMEOUT_MILLIS);
         return server;
-    }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (ServerSocket probe = server()) {
-            return (InetSocketAddress) probe.getLocalSocketAddress();
-        }
     }
 
     /** Connects to the client port of B. */
