@@ -21,6 +21,14 @@ public interface WatchableStore extends RevisionedStore {
          */
         Optional<WatchResponse> next(Duration timeout);
 
+        /**
+         * Announces that the caller will take all responses of the coming period. A stream that buffers responses may
+         * block for that period, so that the caller's thread is woken once rather than for each response.
+         *
+         * @return the number of buffered responses, which {@link #next} returns without waiting
+         */
+        default int coalesce(Duration period) { return 0; }
+
         /** Returns the time on the clock that timeouts refer to, in nanoseconds. A simulated store has its own. */
         default long nanoTime() {
             return System.nanoTime();

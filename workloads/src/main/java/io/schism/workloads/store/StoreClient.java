@@ -78,16 +78,18 @@ final class StoreClient implements Client {
             WatchStream open = open(request);
             long deadline = open.nanoTime() + COLLECT_WINDOW_NANOS;
             Optional<WatchResponse> response = open.next(FIRST_EVENT_TIMEOUT);
+            int buffered = response.isPresent() ? open.coalesce(timeUntil(deadline, open)) : 0;
             while (response.isPresent()) {
                 changes.addAll(response.get().changes());
                 previous.addAll(response.get().previous());
                 revision = Math.max(revision, response.get().revision());
                 notified = response.get().changes().isEmpty() ? response.get().revision() : 0;
-                long remainingNanos = deadline - open.nanoTime();
-                if (remainingNanos <= 0 || changes.size() >= MAX_EVENTS) {
+                Duration remaining = timeUntil(deadline, open);
+                if ((remaining.isZero() && buffered <= 0) || changes.size() >= MAX_EVENTS) {
                     break;
                 }
-                response = open.next(Duration.ofNanos(remainingNanos));
+                buffered--;
+                response = open.next(remaining);
             }
         } catch (StoreException e) {
             closeStream();
@@ -105,6 +107,10 @@ final class StoreClient implements Client {
             value.put(Replay.NOTIFIED, notified);
         }
         return Outcome.ok(value);
+    }
+
+    private static Duration timeUntil(long deadline, WatchStream stream) {
+        return Duration.ofNanos(Math.max(0, deadline - stream.nanoTime()));
     }
 
     private WatchStream open(Changes request) {

@@ -169,8 +169,10 @@ record Preload(long revision) {
                 }
 
                 @Override
-                public void close() {
-                    stream.close();
+                public int coalesce(Duration period) { return stream.coalesce(period); }
+
+@Override
+public void close() { stream.close();
                 }
             };
         }

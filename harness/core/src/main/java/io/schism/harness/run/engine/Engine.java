@@ -35,6 +35,8 @@ public final class Engine implements AutoCloseable {
     private static final long PENDING_NANOS = 1_000_000;
     /** The interval between checks for timed-out calls, in nanoseconds. */
     private static final long CHECK_NANOS = 5_000_000;
+    /** The number of pending calls from which their completions poll the generator often enough. */
+    private static final int MANY_CALLS = 32;
     /**
      * The maximum number of timed-out calls whose threads are still blocked. If there are more, the phase ends before
      * they exhaust the machine's threads.
@@ -187,7 +189,7 @@ public final class Engine implements AutoCloseable {
             if (step instanceof Generator.Pending pending) {
                 generator = pending.rest();
                 workers.serve();
-                return PENDING_NANOS;
+                return pendingCount >= MANY_CALLS ? CHECK_NANOS : PENDING_NANOS;
             }
             exhausted = true;
         }

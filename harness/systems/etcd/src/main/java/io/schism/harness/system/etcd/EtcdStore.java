@@ -1,5 +1,6 @@
 package io.schism.harness.system.etcd;
 
+import java.util.concurrent.locks.LockSupport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -202,6 +203,12 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                     stream.requestProgress();
                 }
                 return stream.next(timeout).map(message -> toWatchResponse(message, requestsProgress));
+            }
+
+            @Override
+            public int coalesce(Duration period) {
+                LockSupport.parkNanos(period.toNanos());
+                return stream.available();
             }
 
             @Override

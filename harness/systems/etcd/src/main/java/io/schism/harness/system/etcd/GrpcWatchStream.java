@@ -120,6 +120,11 @@ final class GrpcWatchStream implements AutoCloseable {
         return buffered.isEmpty() ? receive(timeout) : Optional.of(buffered.remove());
     }
 
+    /** Returns how often {@link #next} can be called without waiting. */
+    int available() {
+        return buffered.size() + signals.size();
+    }
+
     private Optional<WatchResponse> receive(Duration timeout) {
         if (failure != null) {
             throw failure;

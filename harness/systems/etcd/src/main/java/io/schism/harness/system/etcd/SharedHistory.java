@@ -53,8 +53,10 @@ final class SharedHistory implements FilteredWatchStore, Watches {
                     }
 
                     @Override
-                    public void close() {
-                        stream.close();
+                    public int coalesce(Duration period) { return stream.coalesce(period); }
+
+@Override
+public void close() { stream.close();
                     }
                 };
     }

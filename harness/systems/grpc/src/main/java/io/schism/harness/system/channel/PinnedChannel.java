@@ -118,20 +118,9 @@ public final class PinnedChannel implements OperatorClient.Connection {
      *     never sent
      */
     public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
-        return attempt(options -> ClientCalls.blockingUnaryCall(channel, method, options, request));
-    }
-
-    private <T> T attempt(Function<CallOptions, T> call) {
-        resetBackoff();
-        SendTracker tracker = new SendTracker();
-        Context previousContext = calls.attach();
-        try {
-            return call.apply(options(tracker));
-        } catch (StatusRuntimeException e) {
-            throw toStoreException(e.getStatus(), tracker, e);
-        } finally {
-            calls.detach(previousContext);
-        }
+        return callAll(method, List.of(request), failure -> {
+            throw failure;
+        }).get(0);
     }
 
     /**
@@ -148,7 +137,10 @@ public final class PinnedChannel implements OperatorClient.Connection {
             for (Q request : requests) {
                 SendTracker tracker = new SendTracker();
                 trackers.add(tracker);
-                results.add(ClientCalls.futureUnaryCall(channel.newCall(method, options(tracker)), request));
+                // Complete the future on the I/O thread. A blocking call would wake its thread up to three times: for
+                // the headers, the message and the trailers.
+                CallOptions options = options(tracker).withExecutor(Runnable::run);
+                results.add(ClientCalls.futureUnaryCall(channel.newCall(method, options), request));
             }
         });
         List<A> responses = new ArrayList<>();
@@ -158,6 +150,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
             } catch (ExecutionException e) {
                 responses.add(onFailure.apply(toStoreException(Status.fromThrowable(e), trackers.get(i), e)));
             } catch (InterruptedException e) {
+                results.forEach(result -> result.cancel(true));
                 Thread.currentThread().interrupt();
                 throw new StoreException(Kind.TIMEOUT, "interrupted during a call", e);
             }
@@ -237,12 +230,19 @@ public final class PinnedChannel implements OperatorClient.Connection {
 
     /** Makes a server-streaming call, without retries, and returns all its messages. */
     public <Q, A> List<A> collect(MethodDescriptor<Q, A> method, Q request) {
-        return attempt(options -> {
+        resetBackoff();
+        SendTracker tracker = new SendTracker();
+        Context previousContext = calls.attach();
+        try {
             List<A> responses = new ArrayList<>();
-            ClientCalls.blockingServerStreamingCall(channel, method, options, request)
+            ClientCalls.blockingServerStreamingCall(channel, method, options(tracker), request)
                     .forEachRemaining(responses::add);
             return responses;
-        });
+        } catch (StatusRuntimeException e) {
+            throw toStoreException(e.getStatus(), tracker, e);
+        } finally {
+            calls.detach(previousContext);
+        }
     }
 
     /** Returns the timeout of each call. */
