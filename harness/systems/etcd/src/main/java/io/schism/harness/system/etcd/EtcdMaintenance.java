@@ -1,5 +1,6 @@
 package io.schism.harness.system.etcd;
 
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -62,7 +63,7 @@ final class EtcdMaintenance implements AdminControl {
         }
         try {
             if (revision > 1) {
-                read(channel, revision - 1);
+                var unused = StoreException.afterWrite(() -> read(channel, revision - 1));
                 throw new FaultException(
                         "compacted up to revision " + revision + " but still serves reads of the previous revision");
             }
@@ -74,8 +75,8 @@ final class EtcdMaintenance implements AdminControl {
         return "compacted up to revision " + revision;
     }
 
-    private static void read(PinnedChannel channel, long revision) {
-        var unused = channel.call(
+    private static RangeResponse read(PinnedChannel channel, long revision) {
+        return channel.call(
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder()
                         .setKey(Bytes.of("health"))
@@ -86,11 +87,12 @@ final class EtcdMaintenance implements AdminControl {
     private static String defragment(PinnedChannel channel) {
         long before = StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getDbSize();
         var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
-        return String.format(
-                Locale.ROOT,
-                "defragmented from %,d to %,d bytes",
-                before,
-                StoreException.afterWrite(() -> EtcdMembers.status(channel)).getDbSize());
+        try {
+            long after = EtcdMembers.status(channel).getDbSize();
+            return String.format(Locale.ROOT, "defragmented from %,d to %,d bytes", before, after);
+        } catch (StoreException e) {
+            return String.format(Locale.ROOT, "defragmented from %,d bytes", before); // another fault has struck since
+        }
     }
 
     private static String snapshot(PinnedChannel channel) {
