@@ -1,11 +1,11 @@
 package io.schism.nemesis.operator;
 
-import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultFamily;

@@ -52,7 +52,7 @@ public record FaultEvent(
     }
 
     /** The type-specific part of an event. */
-    public sealed interface Details permits Planned, Skipped, Begun, Evidence, Healed, Problem {
+    public sealed interface Details permits Planned, Skipped, Aborted, Begun, Evidence, Healed, Problem {
         /** Returns the event type as written to {@code faults.jsonl}, such as {@code begun}. */
         String event();
     }
@@ -82,6 +82,19 @@ public record FaultEvent(
         @Override
         public String event() {
             return "skipped";
+        }
+    }
+
+    /**
+     * The injection failed, and may have disturbed its targets until it was rolled back. A {@link Skipped} or
+     * {@link Problem} event gives the reason.
+     *
+     * @param latency the time from the start of the injection to its failure
+     */
+    public record Aborted(Duration latency) implements Details {
+        @Override
+        public String event() {
+            return "aborted";
         }
     }
 

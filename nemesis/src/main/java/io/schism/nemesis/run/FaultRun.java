@@ -10,6 +10,7 @@ import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.run.ActiveFaults.Admission;
+import io.schism.nemesis.run.FaultEvent.Aborted;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Evidence;
 import io.schism.nemesis.run.FaultEvent.Healed;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class FaultRun implements Runnable {
     /** Maximum number of attempts to choose targets that are not already down and do not break the quorum. */
     private static final int MAX_TARGET_ATTEMPTS = 20;
+
+    /** The time within which a skipped fault is taken to have only checked its preconditions. */
+    private static final Duration HARMLESS_ATTEMPT = Duration.ofSeconds(1);
 
     private static final Duration VERIFY_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_VERIFY_RETRIES = 2;
@@ -157,7 +161,7 @@ final class FaultRun implements Runnable {
     }
 
     /**
-     * Injects the fault. A partial injection is reported here rather than by the caller, which may already have timed
+     * Injects the fault. A partial or aborted injection is reported here rather than by the caller, which may already have timed
      * out and stopped waiting.
      */
     private ActiveFault inject(Fault fault, long startNanos) {
@@ -165,6 +169,12 @@ final class FaultRun implements Runnable {
             return fault.inject();
         } catch (PartialInjectionException e) {
             events.partiallyInjected(planned, startNanos, name, targets, String.valueOf(e.getMessage()));
+            throw e;
+        } catch (RuntimeException e) {
+            Duration latency = Duration.ofNanos(events.now() - startNanos);
+            if (!(e instanceof FaultSkippedException) || latency.compareTo(HARMLESS_ATTEMPT) > 0) {
+                events.event(planned, name, targets, new Aborted(latency));
+            }
             throw e;
         }
     }
@@ -222,8 +232,7 @@ final class FaultRun implements Runnable {
             }
             // Once the fault is verified, measure again only at the end of the hold time. Retry if that measurement
             // shows no effect, because a strobing clock shows the correct time half of the time.
-            long remaining =
-                    (verification.verified() || verification.idle() ? end : verifyDeadline) - now;
+            long remaining = (verification.verified() || verification.idle() ? end : verifyDeadline) - now;
             long sleepNanos = verification.verified() ? remaining : Math.min(remaining, VERIFY_INTERVAL.toNanos());
             boolean retriesDone = measurementErrors == 0 || measurementErrors > MAX_VERIFY_RETRIES;
             if ((remaining <= 0 && retriesDone) || stopped(sleepNanos)) {

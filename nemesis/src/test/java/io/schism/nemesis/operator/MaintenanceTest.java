@@ -85,7 +85,8 @@ class MaintenanceTest {
                 throw new AssertionError("maintenance does not transfer leadership");
             }
         };
-        return new Maintenance(action, cluster.nodes(), admin, cluster.allControls().processes())
+        return new Maintenance(
+                        action, cluster.nodes(), admin, cluster.allControls().processes())
                 .inject()
                 .verify();
     }

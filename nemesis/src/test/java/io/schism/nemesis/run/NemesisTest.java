@@ -1,6 +1,5 @@
 package io.schism.nemesis.run;
 
-import io.schism.nemesis.Polling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,8 +7,10 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.PartialInjectionException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.run.FaultEvent.Aborted;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Evidence;
 import io.schism.nemesis.run.FaultEvent.Healed;
@@ -28,6 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class NemesisTest {
@@ -222,7 +225,26 @@ class NemesisTest {
 
             assertThat(nemesis.summary().problems())
                     .containsExactly(new Problem(1, Problem.Kind.NOT_INJECTED, "nft: permission denied"));
-            assertThat(kinds(1)).containsExactly(Planned.class, Problem.class);
+            assertThat(kinds(1)).containsExactly(Planned.class, Aborted.class, Problem.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8})
+    void recordsSkippedFaultAsAbortedOnlyIfAttemptTookLong(int seconds) {
+        AtomicLong clock = new AtomicLong();
+        fault.onInject = () -> {
+            clock.addAndGet(Duration.ofSeconds(seconds).toNanos());
+            throw new FaultSkippedException("the cluster refused");
+        };
+        try (Nemesis nemesis = new Nemesis(catalog(), cluster.controls(), noHealRetries, clock::get, events::add)) {
+            nemesis.start(plan(planned(1, "scripted", SHORT)));
+            assertThat(nemesis.await(LONG)).isTrue();
+
+            assertThat(kinds(1)).endsWith(Skipped.class);
+            assertThat(events.stream().map(FaultEvent::what).filter(Aborted.class::isInstance))
+                    .isEqualTo(seconds == 0 ? List.of() : List.of(new Aborted(Duration.ofSeconds(seconds))));
+            assertThat(nemesis.summary().injected()).isZero();
         }
     }
 
@@ -491,7 +513,7 @@ class NemesisTest {
         try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
-            assertThat(kinds(1)).containsExactly(Planned.class, Skipped.class);
+            assertThat(kinds(1)).endsWith(Skipped.class).doesNotContain(Begun.class);
             assertThat(nemesis.summary().hasNoProblems()).isTrue();
             assertThat(nemesis.summary().describeSkipped()).containsExactly("scripted n1: there is no snapshot yet");
             assertThat(nemesis.summary().missedReason("scripted")).contains("there is no snapshot yet");

@@ -27,7 +27,9 @@ public interface WatchableStore extends RevisionedStore {
          *
          * @return the number of buffered responses, which {@link #next} returns without waiting
          */
-        default int coalesce(Duration period) { return 0; }
+        default int coalesce(Duration period) {
+            return 0;
+        }
 
         /** Returns the time on the clock that timeouts refer to, in nanoseconds. A simulated store has its own. */
         default long nanoTime() {

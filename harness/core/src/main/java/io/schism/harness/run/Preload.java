@@ -169,10 +169,13 @@ record Preload(long revision) {
                 }
 
                 @Override
-                public int coalesce(Duration period) { return stream.coalesce(period); }
+                public int coalesce(Duration period) {
+                    return stream.coalesce(period);
+                }
 
-@Override
-public void close() { stream.close();
+                @Override
+                public void close() {
+                    stream.close();
                 }
             };
         }

@@ -1,6 +1,5 @@
 package io.schism.harness.run;
 
-import java.util.function.Consumer;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -17,6 +16,7 @@ import io.schism.results.store.RunDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Writes the verdict and the report of a run that has been checked. Not thread-safe. */
@@ -49,14 +49,16 @@ final class RunConclusion {
      *
      * @param progressLog is told if a preliminary report exists before the labeling
      */
-    RunOutcome write(CheckResult result, Function<RunRecord, Classification> recognition, Consumer<String> progressLog) {
+    RunOutcome write(
+            CheckResult result, Function<RunRecord, Classification> recognition, Consumer<String> progressLog) {
         directory.writeVerdict(result, List.copyOf(notes));
         int written = notes.size();
         RunRecord record = record(result);
         if (!recorder.inMemory() && result.verdict() == Verdict.INVALID) {
             // The comparison reads a long history again, which can take minutes. Let the user start without it.
             if (writeReport(record).isEmpty()) {
-                progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
+                progressLog.accept(
+                        "invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
             }
         }
         Classification classified = Classification.NONE;

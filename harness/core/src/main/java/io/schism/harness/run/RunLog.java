@@ -1,6 +1,5 @@
 package io.schism.harness.run;
 
-import java.util.function.Consumer;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -24,6 +23,7 @@ import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.system.Database;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.run.FaultEvent;
+import io.schism.nemesis.run.FaultEvent.Aborted;
 import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.Problem;
@@ -55,6 +55,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -326,9 +327,24 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
             phase(event, "begun", extraFields);
         } else if (event.what() instanceof Healed) {
             phase(event, "healed", Map.of());
+        } else if (event.what() instanceof Aborted aborted) {
+            recordAttempt(event, aborted);
         } else if (event.what() instanceof Problem problem && problem.kind() == Problem.Kind.PARTIALLY_INJECTED) {
             phase(event, CombinedChecker.HALF_DONE, Map.of("since", event.time()));
         }
+    }
+
+    /**
+     * Records a failed injection as a fault, so that checkers excuse what it may have disturbed. It has a family of its
+     * own, because one such as {@code restore} would claim that data was lost. Only a clock fault keeps its family.
+     */
+    private void recordAttempt(FaultEvent event, Aborted aborted) {
+        String family = event.planned().fault().equals("clock") ? "clock" : aborted.event();
+        long id = nextId();
+        String name = "failed attempt at " + event.name();
+        long since = Math.max(0, event.time() - aborted.latency().toNanos());
+        phase(family, id, "begun", name, event.targets(), Map.of("since", since, "down", List.of()));
+        phase(family, id, "healed", name, event.targets(), Map.of());
     }
 
     /**
@@ -454,12 +470,14 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     }
 
     /** Writes the verdict and the report. Call this after {@link #check}. */
-    RunOutcome conclude(CheckResult result, Function<RunRecord, Classification> recognition, Consumer<String> progressLog) {
+    RunOutcome conclude(
+            CheckResult result, Function<RunRecord, Classification> recognition, Consumer<String> progressLog) {
         RunInfo finalInfo = info.endedAt(Instant.now());
         directory.writeInfo(finalInfo);
         Statistics.untested(result).ifPresent(this::note);
         addFinalNotes();
-        return new RunConclusion(directory, finalInfo, recorder, activity, logFormat, notes).write(result, recognition, progressLog);
+        return new RunConclusion(directory, finalInfo, recorder, activity, logFormat, notes)
+                .write(result, recognition, progressLog);
     }
 
     /** Ends the history and closes all files, even if one of them fails. Idempotent. */

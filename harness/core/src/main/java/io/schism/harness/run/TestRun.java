@@ -36,8 +36,6 @@ import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -451,6 +449,10 @@ public final class TestRun {
                 log.check(Optional.ofNullable(replicaChecker), systemCheckers, verdict.findings()),
                 configuration.timeLimit());
         progress.enter(Phase.REPORTING);
-        return log.conclude(configuration.limits().addTo(result), run -> Recognition.classify(run, log.recorder(), KnownBugs.of(configuration.system()), checkers(), budget()), progressLog);
+        return log.conclude(
+                configuration.limits().addTo(result),
+                run -> Recognition.classify(
+                        run, log.recorder(), KnownBugs.of(configuration.system()), checkers(), budget()),
+                progressLog);
     }
 }

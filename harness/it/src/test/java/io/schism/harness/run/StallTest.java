@@ -63,7 +63,8 @@ class StallTest {
             log.recorder().record(0, Type.INVOKE, "read", "k", null, null);
             clock.set(20 * SECOND);
             log.recorder().record(0, Type.OK, "read", "k", null, null);
-            outcome = log.conclude(log.check(Optional.empty(), List.of(), List.of()), run -> Classification.NONE, line -> {});
+            outcome = log.conclude(
+                    log.check(Optional.empty(), List.of(), List.of()), run -> Classification.NONE, line -> {});
         }
 
         assertThat(directory.faultsFile())

@@ -1,9 +1,9 @@
 package io.schism.harness.system;
 
-import io.schism.nemesis.IndeterminateException;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl.State;

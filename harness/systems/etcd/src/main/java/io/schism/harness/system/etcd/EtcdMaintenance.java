@@ -1,12 +1,12 @@
 package io.schism.harness.system.etcd;
 
-import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.schism.harness.system.OperatorClient;
@@ -42,8 +42,7 @@ final class EtcdMaintenance implements AdminControl {
     public String perform(Action action, Node node) {
         return switch (action) {
             case COMPACT -> operator.call(node, action.id(), channel -> compact(channel));
-            case DEFRAGMENT ->
-                operator.call(node, action.id(), DEFRAGMENT_TIMEOUT, channel -> defragment(channel));
+            case DEFRAGMENT -> operator.call(node, action.id(), DEFRAGMENT_TIMEOUT, channel -> defragment(channel));
             case SNAPSHOT -> operator.call(node, action.id(), channel -> snapshot(channel));
         };
     }
@@ -85,7 +84,8 @@ final class EtcdMaintenance implements AdminControl {
     }
 
     private static String defragment(PinnedChannel channel) {
-        long before = StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getDbSize();
+        long before =
+                StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getDbSize();
         var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         try {
             long after = EtcdMembers.status(channel).getDbSize();
@@ -96,7 +96,9 @@ final class EtcdMaintenance implements AdminControl {
     }
 
     private static String snapshot(PinnedChannel channel) {
-        long revision = StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getHeader().getRevision();
+        long revision = StoreException.beforeWrite(() -> EtcdMembers.status(channel))
+                .getHeader()
+                .getRevision();
         long bytes = channel.collect(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()).stream()
                 .mapToLong(part -> part.getBlob().size())
                 .sum();

@@ -1,6 +1,5 @@
 package io.schism.harness.system.etcd;
 
-import java.util.concurrent.locks.LockSupport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -62,6 +61,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Translates store requests one-to-one into etcd RPCs to a single member. */

@@ -53,10 +53,13 @@ final class SharedHistory implements FilteredWatchStore, Watches {
                     }
 
                     @Override
-                    public int coalesce(Duration period) { return stream.coalesce(period); }
+                    public int coalesce(Duration period) {
+                        return stream.coalesce(period);
+                    }
 
-@Override
-public void close() { stream.close();
+                    @Override
+                    public void close() {
+                        stream.close();
                     }
                 };
     }

@@ -119,8 +119,9 @@ public final class PinnedChannel implements OperatorClient.Connection {
      */
     public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
         return callAll(method, List.of(request), failure -> {
-            throw failure;
-        }).get(0);
+                    throw failure;
+                })
+                .get(0);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.schism.harness.system.channel;
 
-import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,7 +60,10 @@ class PinnedChannelTest {
 
     /** Repeats a call until a connection is established before its deadline. */
     private static Kind sent(Supplier<Kind> call) {
-        return Await.until("the call is sent", Duration.ofMinutes(1), () -> Optional.of(call.get()).filter(kind -> kind != Kind.NOT_SENT));
+        return Await.until(
+                "the call is sent",
+                Duration.ofMinutes(1),
+                () -> Optional.of(call.get()).filter(kind -> kind != Kind.NOT_SENT));
     }
 
     private Server serve(int port, Status status) throws IOException {
@@ -128,10 +131,12 @@ class PinnedChannelTest {
     void reportsTimeoutWhenServerNeverResponds() throws IOException {
         Server server = serve(0, Status.OK);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
-        try (PinnedChannel channel =
-                PinnedChannel.open(address, SHORT, PinnedChannel::transportError)) {
+        try (PinnedChannel channel = PinnedChannel.open(address, SHORT, PinnedChannel::transportError)) {
             assertThat(sent(() -> put(channel))).isEqualTo(Kind.TIMEOUT);
-            Await.until("the call is at the server", LONG, () -> Optional.of(received).filter(n -> n.get() > 0));
+            Await.until(
+                    "the call is at the server",
+                    LONG,
+                    () -> Optional.of(received).filter(n -> n.get() > 0));
             assertThat(received).hasValue(1);
         } finally {
             server.shutdownNow();
@@ -198,7 +203,10 @@ class PinnedChannelTest {
             assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
             assertThat(connections).hasValue(1);
             assertThat(sent(() -> put(address, SHORT))).isEqualTo(Kind.TIMEOUT);
-            Await.until("there is a new connection", LONG, () -> Optional.of(connections).filter(n -> n.get() > 1));
+            Await.until(
+                    "there is a new connection",
+                    LONG,
+                    () -> Optional.of(connections).filter(n -> n.get() > 1));
         } finally {
             server.shutdownNow();
         }

@@ -1,12 +1,12 @@
 package io.schism.harness.system.ratis;
 
-import io.schism.workloads.client.StoreException;
 import io.schism.harness.system.OperatorClient;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.harness.system.ratis.store.Request;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.Node;
+import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,7 +37,8 @@ final class RatisMaintenance implements AdminControl {
     @Override
     public String perform(Action action, Node node) {
         return operator.call(node, action.id(), channel -> {
-            long previousIndex = StoreException.beforeWrite(() -> NodeRpc.inspect(channel, 0)).snapshotIndex();
+            long previousIndex = StoreException.beforeWrite(() -> NodeRpc.inspect(channel, 0))
+                    .snapshotIndex();
             long index = NodeRpc.admin(channel, new Request.TakeSnapshot());
             return String.format(
                     Locale.ROOT, "took a snapshot at index %,d (previous snapshot: %,d)", index, previousIndex);

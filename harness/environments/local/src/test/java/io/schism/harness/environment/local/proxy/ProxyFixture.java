@@ -32,7 +32,8 @@ final class ProxyFixture implements AutoCloseable {
 
     ProxyFixture() throws IOException {
         // Hold both ports at once, or the second could repeat the first.
-        try (ServerSocket first = server(); ServerSocket second = server()) {
+        try (ServerSocket first = server();
+                ServerSocket second = server()) {
             clientPortB = (InetSocketAddress) first.getLocalSocketAddress();
             forwardA = (InetSocketAddress) second.getLocalSocketAddress();
         }
