@@ -115,6 +115,23 @@ public record Entry(
         return Arrays.asList(entries);
     }
 
+    // The generated method is several times slower without the optimizing compiler, which a run does not use.
+    @Override
+    public boolean equals(@Nullable Object object) {
+        return object instanceof Entry other
+                && modRevision == other.modRevision
+                && version == other.version
+                && createRevision == other.createRevision
+                && lease == other.lease
+                && key.equals(other.key)
+                && Objects.equals(value, other.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * key.hashCode() + Long.hashCode(modRevision);
+    }
+
     /** Formats this entry as a key-value pair: {@code k=17 (mod_revision=9, version=3)}. */
     @Override
     public String toString() {

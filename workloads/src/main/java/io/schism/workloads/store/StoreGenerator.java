@@ -141,9 +141,13 @@ final class StoreGenerator implements Generator {
             return burst(context);
         }
         int first = context.reseeded().choose(known.clients.length);
+        long recent = context.time() - POLL_INTERVAL_NANOS;
         for (int i = 0; i < known.clients.length; i++) {
-            int client = (first + i) % known.clients.length;
+            int client = first + i < known.clients.length ? first + i : first + i - known.clients.length;
             ClientState state = known.clients[client];
+            if (state.inFlight() != null && state.sent() > recent) {
+                continue; // rules out most clients cheaply
+            }
             if (state.inFlight() == null && context.isFree(state.thread()) && due(client, context.time())) {
                 return emit(context, client);
             }
@@ -212,7 +216,6 @@ final class StoreGenerator implements Generator {
         ClientState state = known.clients[client];
         return state.inFlight() != null
                 && !(state.inFlight() instanceof Changes)
-                && state.sent() + POLL_INTERVAL_NANOS <= time // rules out most clients cheaply
                 && (role(client) == Role.READER ? due(client, time) : blocked(state.sent(), client % nodes, time));
     }
 

@@ -2,7 +2,11 @@ package io.schism.harness.system.channel;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +20,13 @@ final class SharedConnection {
     /** The current connection to each node, which {@link #acquire} hands out. Guarded by the map's own monitor. */
     private static final Map<Peer, SharedConnection> CURRENT = new HashMap<>();
 
+    /**
+     * The I/O threads of all connections. gRPC's default of two per core would give every node its own thread, whereas
+     * one that is shared serves several connections each time that it wakes.
+     */
+    private static final EventLoopGroup IO_THREADS = new NioEventLoopGroup(
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2), new DefaultThreadFactory("schism-grpc", true));
+
     private final Peer peer;
     private final ManagedChannel channel;
     private int users;
@@ -26,6 +37,7 @@ final class SharedConnection {
             NettyChannelBuilder builder = address.isUnresolved()
                     ? NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
                     : NettyChannelBuilder.forAddress(address);
+            builder.eventLoopGroup(IO_THREADS).channelType(NioSocketChannel.class);
             builder.disableRetry().proxyDetector(target -> null).maxInboundMessageSize(64 << 20);
             tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
             return builder.build();
