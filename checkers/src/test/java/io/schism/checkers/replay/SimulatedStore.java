@@ -303,8 +303,14 @@ final class SimulatedStore {
         if (own == null) {
             return null; // A seeded bug lost the key.
         }
-        boolean first = state.subMap(acquire.name() + "/", acquire.name() + "0").values().stream()
-                .noneMatch(entry -> entry.createRevision() < own.createRevision());
+        boolean first = true;
+        for (Entry entry :
+                state.subMap(acquire.name() + "/", acquire.name() + "0").values()) {
+            if (entry.createRevision() < own.createRevision()) {
+                first = false;
+                break;
+            }
+        }
         return first || triggers(Bug.LOCK_FOR_TWO)
                 ? new AcquireResponse(revision, own.key(), own.createRevision())
                 : null;

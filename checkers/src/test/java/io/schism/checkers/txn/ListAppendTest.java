@@ -272,7 +272,7 @@ class ListAppendTest {
 
     @Test
     void reportsUnknownWhenBudgetIsExhausted() {
-        History history = Simulation.run(1, Simulation.Level.STRICT, true, 5, 20_000, 0);
+        History history = Simulation.run(1, Simulation.Level.STRICT, true, 5, 4_000, 0);
 
         CheckResult time = ListAppend.ofDefaults().check(history, BUDGET.withTime(Duration.ofNanos(1)));
         CheckResult memory = ListAppend.ofDefaults().check(history, BUDGET.withBytes(1_000));

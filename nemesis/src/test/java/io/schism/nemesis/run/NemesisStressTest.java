@@ -2,6 +2,7 @@ package io.schism.nemesis.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Intensity;
@@ -45,7 +46,7 @@ class NemesisStressTest {
         long deadline = System.nanoTime() + Duration.ofSeconds(100).toNanos();
         while (nemesis.summary().injected() < 10) {
             assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.onSpinWait();
+            Polling.sleep(Duration.ofMillis(1));
         }
 
         nemesis.stop();

@@ -149,16 +149,12 @@ final class MemoryRevisionedStore implements Keyspace {
 
     @Override
     public List<Entry> range(KeyRange keys) {
-        return entries.values().stream()
-                .filter(entry -> keys.contains(entry.key()))
-                .toList();
+        return MemoryStore.scan(entries, keys.first(), keys::contains);
     }
 
     @Override
     public Optional<List<Entry>> rangeAt(KeyRange keys, long revision) {
-        return Optional.of(states.get((int) revision).values().stream()
-                .filter(entry -> keys.contains(entry.key()))
-                .toList());
+        return Optional.of(MemoryStore.scan(states.get((int) revision), keys.first(), keys::contains));
     }
 
     @Override
@@ -175,14 +171,15 @@ final class MemoryRevisionedStore implements Keyspace {
         KeyRange keys = watched.keys();
         List<Entry> previous = new ArrayList<>();
         List<Entry> delivered = new ArrayList<>();
-        for (int i = 0; i < log.size(); i++) {
+        int first = log.size();
+        while (first > 0 && log.get(first - 1).modRevision() >= from) {
+            first--;
+        }
+        for (int i = first; i < log.size(); i++) {
             Entry change = log.get(i);
             boolean bugStrikes = i % BUG_PERIOD == BUG_PERIOD - 1 && from > 1;
             boolean lost = bug == Bug.EVENTS_LOST || (bug == Bug.EVENTS_OF_ONE_KEY_LOST && keys.end() == null);
-            if (change.modRevision() >= from
-                    && keys.contains(change.key())
-                    && watched.events().accepts(change.deleted())
-                    && !(bugStrikes && lost)) {
+            if (keys.contains(change.key()) && watched.events().accepts(change.deleted()) && !(bugStrikes && lost)) {
                 delivered.add(change);
                 boolean stale = bugStrikes && bug == Bug.PREVIOUS_VALUES_OLD && change.version() != 1;
                 int before = (int) change.modRevision() - (stale ? 2 : 1);

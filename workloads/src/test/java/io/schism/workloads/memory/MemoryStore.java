@@ -18,11 +18,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An etcd-like store of keys, revisions, leases and events, with a seeded {@link Bug}. Not thread-safe. */
@@ -41,6 +44,9 @@ final class MemoryStore implements Keyspace {
     private final Map<Long, Long> leases = new TreeMap<>();
 
     private final List<Event> events = new ArrayList<>();
+    /** The results of {@link #prefixAt}, by prefix and by the number of events that they include. */
+    private final Map<String, NavigableMap<Integer, TreeMap<String, Ranges.Entry>>> snapshots = new HashMap<>();
+
     private TreeMap<String, Entry> entries = new TreeMap<>();
     /** The entries after the current transaction's first write, which are all that {@link Bug#TORN} keeps. */
     private @Nullable TreeMap<String, Entry> afterFirst;
@@ -56,9 +62,19 @@ final class MemoryStore implements Keyspace {
 
     @Override
     public List<Entry> range(KeyRange keys) {
-        return entries.tailMap(keys.first()).values().stream()
-                .takeWhile(entry -> keys.contains(entry.key()))
-                .toList();
+        return scan(entries, keys.first(), keys::contains);
+    }
+
+    /** Returns the entries from a key on, while they match. A stream of a tail map would first count all of it. */
+    static List<Entry> scan(TreeMap<String, Entry> entries, String first, Predicate<String> matches) {
+        List<Entry> found = new ArrayList<>();
+        for (Entry entry : entries.tailMap(first).values()) {
+            if (!matches.test(entry.key())) {
+                break;
+            }
+            found.add(entry);
+        }
+        return found;
     }
 
     @Override
@@ -80,17 +96,19 @@ final class MemoryStore implements Keyspace {
 
     Ranges.View prefix(String prefix, int node) {
         TreeMap<String, Entry> seen = stale(node) ? past.getFirst() : entries;
-        List<Entry> found = seen.tailMap(prefix).values().stream()
-                .takeWhile(entry -> entry.key().startsWith(prefix))
-                .toList();
+        List<Entry> found = scan(seen, prefix, key -> key.startsWith(prefix));
         return Ranges.View.of(new GetResult(revision, found.size(), false, found));
     }
 
     /** Returns the keys under the prefix at a past revision, rebuilt from the events. */
     Ranges.View prefixAt(String prefix, long at) {
-        TreeMap<String, Ranges.Entry> snapshot = new TreeMap<>();
-        for (Event event : events) {
-            if (event.revision() > at || !event.key().startsWith(prefix)) {
+        NavigableMap<Integer, TreeMap<String, Ranges.Entry>> known =
+                snapshots.computeIfAbsent(prefix, any -> new TreeMap<>(Map.of(0, new TreeMap<>())));
+        int end = firstEventFrom(at + 1);
+        int start = known.floorKey(end);
+        TreeMap<String, Ranges.Entry> snapshot = start == end ? known.get(start) : new TreeMap<>(known.get(start));
+        for (Event event : events.subList(start, end)) {
+            if (!event.key().startsWith(prefix)) {
                 continue;
             }
             Ranges.Entry before = snapshot.remove(event.key());
@@ -100,7 +118,17 @@ final class MemoryStore implements Keyspace {
                             new Ranges.Entry(
                                     event.key(), before == null ? event.revision() : before.created(), value)));
         }
+        known.put(end, snapshot);
         return new Ranges.View(revision, List.copyOf(snapshot.values()));
+    }
+
+    /** Returns the index of the first event at or after a revision, which is usually a recent one. */
+    private int firstEventFrom(long from) {
+        int first = events.size();
+        while (first > 0 && events.get(first - 1).revision() >= from) {
+            first--;
+        }
+        return first;
     }
 
     Bug bug() {
@@ -219,10 +247,10 @@ final class MemoryStore implements Keyspace {
     /** Returns the events under the prefix, starting at the given revision. */
     List<Event> events(String prefix, long from) {
         List<Event> delivered = new ArrayList<>();
-        for (int i = 0; i < events.size(); i++) {
+        for (int i = firstEventFrom(from); i < events.size(); i++) {
             Event event = events.get(i);
             boolean bugStrikes = i % BUG_PERIOD == BUG_PERIOD - 1;
-            if (event.revision() < from || !event.key().startsWith(prefix) || (bugStrikes && bug == Bug.EVENTS_LOST)) {
+            if (!event.key().startsWith(prefix) || (bugStrikes && bug == Bug.EVENTS_LOST)) {
                 continue;
             }
             delivered.add(event);
