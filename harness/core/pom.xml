@@ -52,6 +52,14 @@
 
   <build>
     <plugins>
+      <!-- Later modules wait for these tests, which mostly wait themselves. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
       <!-- The version option reads the version from the manifest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -17,6 +17,7 @@ import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
 import io.schism.workloads.memory.SeededBugs;
 import io.schism.workloads.memory.SimulatedRun;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Seeded-bug tests for every workload: each bug in the store is detected, and the control run passes. */
 @Timeout(120)
 class WorkloadSeededBugTest {
+    /** The simulated time in which a workload must detect a bug, unless it waits for leases to expire. */
+    private static final Duration DETECTION_TIME = Duration.ofSeconds(8);
+
     static Stream<String> workloads() {
         return SeededBugs.workloads();
     }
@@ -51,7 +55,8 @@ class WorkloadSeededBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isInvalidWhenTheStoreHasTheBug(String workload, Bug bug) {
-        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(bug));
+        Duration timeLimit = bug == Bug.LEASES_NEVER_END ? DETECTION_TIME.multipliedBy(2) : DETECTION_TIME;
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(bug), timeLimit);
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
     }
 

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedRun {
     private static final int NONE = -1;
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(20);
     private static final long CALL_NANOS = 1_000_000;
     private static final long STALL_TIMEOUT_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -69,6 +70,10 @@ public final class SimulatedRun {
 
     /** Returns options for six processes at 200 operations per second, for 20 s of simulated time. */
     public static WorkloadOptions options(long seed) {
+        return options(seed, TIME_LIMIT);
+    }
+
+    private static WorkloadOptions options(long seed, Duration timeLimit) {
         return WorkloadOptions.builder()
                 .nodes(3)
                 .concurrency(6)
@@ -76,14 +81,18 @@ public final class SimulatedRun {
                 .operationsPerKey(200)
                 .capabilities(Set.of(MultiVersionStore.class, LockStore.class, Leases.class))
                 .extras(Set.of(Feature.PROGRESS))
-                .timeLimit(Duration.ofSeconds(20))
+                .timeLimit(timeLimit)
                 .build();
     }
 
     /** Runs the workload against the cluster and returns the combined result of its checkers. */
     public static CheckResult verdict(Workload workload, MemoryCluster cluster) {
-        WorkloadOptions options = options(11);
-        return check(workload, run(workload, options, cluster));
+        return verdict(workload, cluster, TIME_LIMIT);
+    }
+
+    /** Like {@link #verdict(Workload, MemoryCluster)}, for the given simulated time. */
+    public static CheckResult verdict(Workload workload, MemoryCluster cluster, Duration timeLimit) {
+        return check(workload, run(workload, options(11, timeLimit), cluster));
     }
 
     /** Returns the combined result of the workload's checkers for a history. */
