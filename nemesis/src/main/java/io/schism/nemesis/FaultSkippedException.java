@@ -17,7 +17,7 @@ public final class FaultSkippedException extends FaultException {
      * @see FaultException#rollBack
      */
     public static FaultException ifRolledBack(FaultException rejection) {
-        return rejection.getSuppressed().length == 0 ? new FaultSkippedException(rejection) : rejection;
+        return rolledBack(rejection) ? new FaultSkippedException(rejection) : rejection;
     }
 
     public FaultSkippedException(String message) {

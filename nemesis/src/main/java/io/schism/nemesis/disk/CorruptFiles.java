@@ -4,7 +4,9 @@ import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.Uninterrupted;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.Controls;
@@ -45,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Failure modes</h2>
  * At most a minority is corrupted or wiped at a time, because no system has to survive more than that. If the file
- * does not exist yet, the node is restarted and the injection fails. A system that does not checksum its files may
+ * does not exist yet, the node is restarted and the fault is skipped. Any other error may have left the file
+ * corrupted, and is a partial injection. A system that does not checksum its files may
  * legitimately fail the checks while this fault is active.
  */
 record CorruptFiles(Node node, Damage damage, long seed, Controls controls) implements Fault {
@@ -102,8 +105,8 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
         try {
             result = controls.get(Control.DISKS).damage(node, damage, seed);
         } catch (FaultException e) {
-            Uninterrupted.run(killHold::close);
-            throw e;
+            FaultException.rollBack(e, () -> Uninterrupted.run(killHold::close));
+            throw e instanceof FaultSkippedException ? e : new PartialInjectionException(e);
         }
         return new ActiveCorruption(killHold, result);
     }

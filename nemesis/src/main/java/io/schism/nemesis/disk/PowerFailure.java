@@ -75,7 +75,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
             try {
                 nodes.forEach(node -> lost.put(node, disks.loseUnsynced(node)));
             } catch (FaultException e) {
-                Uninterrupted.run(killHolds::close);
+                FaultException.rollBack(e, () -> Uninterrupted.run(killHolds::close));
                 throw e;
             }
             // The finally block below unblocks fsync. Healing closes "stalled" again, in case that attempt failed.

@@ -72,7 +72,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
             return awaitOomKills(PerNode.of(nodes, memory::limitBelowUsage));
         } catch (RuntimeException e) {
             // The injection failed on one node, but others may already have been OOM-killed, so restart them.
-            Uninterrupted.run(() -> nodes.forEach(processes::restore));
+            FaultException.rollBack(e, () -> Uninterrupted.run(() -> nodes.forEach(processes::restore)));
             throw e;
         }
     }
@@ -83,7 +83,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
             nodes.forEach(node -> awaitDeath(node, limit.on(node)));
             holds = PerNode.of(nodes, processes::kill);
         } catch (RuntimeException e) {
-            Uninterrupted.run(limit::close);
+            FaultException.rollBack(e, () -> Uninterrupted.run(limit::close));
             throw e;
         }
         return ActiveFault.of(

@@ -64,8 +64,8 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
         try {
             membership.remove(node);
         } catch (FaultException e) {
-            Uninterrupted.run(killHold::close);
-            throw new FaultSkippedException(e);
+            FaultException.rollBack(e, () -> Uninterrupted.run(killHold::close));
+            throw FaultSkippedException.ifRolledBack(e);
         }
         Replacement replacement = new Replacement(killHold);
         replacement.tryToReadmit();

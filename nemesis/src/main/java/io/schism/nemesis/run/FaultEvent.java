@@ -90,8 +90,9 @@ public record FaultEvent(
      * {@link Problem} event gives the reason.
      *
      * @param latency the time from the start of the injection to its failure
+     * @param rolledBack false if the rollback failed too, so that the effect may last until the end of the run
      */
-    public record Aborted(Duration latency) implements Details {
+    public record Aborted(Duration latency, boolean rolledBack) implements Details {
         @Override
         public String event() {
             return "aborted";

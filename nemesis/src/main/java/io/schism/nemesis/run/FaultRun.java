@@ -161,8 +161,8 @@ final class FaultRun implements Runnable {
     }
 
     /**
-     * Injects the fault. A partial or aborted injection is reported here rather than by the caller, which may already have timed
-     * out and stopped waiting.
+     * Injects the fault. A partial or aborted injection is reported here rather than by the caller, which
+     * may already have timed out and stopped waiting.
      */
     private ActiveFault inject(Fault fault, long startNanos) {
         try {
@@ -172,8 +172,10 @@ final class FaultRun implements Runnable {
             throw e;
         } catch (RuntimeException e) {
             Duration latency = Duration.ofNanos(events.now() - startNanos);
-            if (!(e instanceof FaultSkippedException) || latency.compareTo(HARMLESS_ATTEMPT) > 0) {
-                events.event(planned, name, targets, new Aborted(latency));
+            boolean rolledBack = FaultException.rolledBack(e);
+            unhealed = !rolledBack;
+            if (!rolledBack || !(e instanceof FaultSkippedException) || latency.compareTo(HARMLESS_ATTEMPT) > 0) {
+                events.event(planned, name, targets, new Aborted(latency, rolledBack));
             }
             throw e;
         }

@@ -25,7 +25,8 @@ public interface DiskControl {
      *
      * @param seed the seed that selects the bytes
      * @return the result, verified by reading the files
-     * @throws io.schism.nemesis.FaultException if there is no such file or it could not be modified
+     * @throws io.schism.nemesis.FaultSkippedException if there is no such file yet
+     * @throws io.schism.nemesis.FaultException on any other error, after which the file may be corrupted
      */
     Damage.Result damage(Node node, Damage damage, long seed);
 

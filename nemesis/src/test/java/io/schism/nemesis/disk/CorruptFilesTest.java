@@ -1,8 +1,12 @@
 package io.schism.nemesis.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.target.Damage;
@@ -65,6 +69,31 @@ class CorruptFilesTest {
         inject().close();
 
         assertThat(cluster.healthy()).isTrue();
+    }
+
+    @Test
+    void isSkippedWhenFileDoesNotExist() {
+        cluster.disks().failDamage(new FaultSkippedException("there is no log yet"));
+
+        assertThatThrownBy(this::inject).isInstanceOf(FaultSkippedException.class);
+        assertThat(cluster.healthy()).isTrue();
+    }
+
+    @Test
+    void isPartialInjectionWhenWriteFails() {
+        cluster.disks().failDamage(new FaultException("input/output error"));
+
+        assertThatThrownBy(this::inject)
+                .isInstanceOf(PartialInjectionException.class)
+                .hasMessage("input/output error");
+    }
+
+    @Test
+    void reportsFailedRestartAsFailedRollback() {
+        cluster.disks().failDamage(new FaultSkippedException("there is no log yet"));
+        cluster.processes().failStarts(Integer.MAX_VALUE);
+
+        assertThatThrownBy(this::inject).matches(failure -> !FaultException.rolledBack(failure));
     }
 
     private ActiveFault inject() {

@@ -243,8 +243,30 @@ class NemesisTest {
 
             assertThat(kinds(1)).endsWith(Skipped.class);
             assertThat(events.stream().map(FaultEvent::what).filter(Aborted.class::isInstance))
-                    .isEqualTo(seconds == 0 ? List.of() : List.of(new Aborted(Duration.ofSeconds(seconds))));
+                    .isEqualTo(seconds == 0 ? List.of() : List.of(new Aborted(Duration.ofSeconds(seconds), true)));
             assertThat(nemesis.summary().injected()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recordsWhetherFailedInjectionWasRolledBack(boolean rolledBack) {
+        fault.onInject = () -> {
+            FaultException failure = new FaultException("cannot skew n2");
+            failure.addSuppressed(new FaultException("cannot skew n3"));
+            FaultException.rollBack(failure, () -> {
+                if (!rolledBack) {
+                    throw new FaultException("cannot reset n1");
+                }
+            });
+            throw new FaultException("cannot skew the clocks", failure);
+        };
+        try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
+            assertThat(nemesis.await(LONG)).isTrue();
+
+            assertThat(events.stream().map(FaultEvent::what).filter(Aborted.class::isInstance))
+                    .extracting(aborted -> ((Aborted) aborted).rolledBack())
+                    .containsExactly(rolledBack);
         }
     }
 

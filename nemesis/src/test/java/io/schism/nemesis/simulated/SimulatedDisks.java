@@ -21,6 +21,7 @@ public final class SimulatedDisks implements DiskControl {
     private final Set<Node> damaged = ConcurrentHashMap.newKeySet();
     private final Set<Node> unused = ConcurrentHashMap.newKeySet();
     private volatile int maxDamaged;
+    private volatile Optional<FaultException> damageFailure = Optional.empty();
 
     SimulatedDisks(SimulatedProcesses processes) {
         this.processes = processes;
@@ -65,6 +66,9 @@ public final class SimulatedDisks implements DiskControl {
     @Override
     public Damage.Result damage(Node node, Damage damage, long seed) {
         mustBeDead(node);
+        damageFailure.ifPresent(failure -> {
+            throw failure;
+        });
         damaged.add(node);
         maxDamaged = Math.max(maxDamaged, damaged.size());
         return new Damage.Result(damage.id() + " " + seed, 1);
@@ -74,6 +78,11 @@ public final class SimulatedDisks implements DiskControl {
     public long loseUnsynced(Node node) {
         mustBeDead(node);
         return 4096;
+    }
+
+    /** Makes every attempt to corrupt a file fail. */
+    public void failDamage(FaultException failure) {
+        damageFailure = Optional.of(failure);
     }
 
     /** Makes the node stop using its disk. */

@@ -337,6 +337,7 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
     /**
      * Records a failed injection as a fault, so that checkers excuse what it may have disturbed. It has a family of its
      * own, because one such as {@code restore} would claim that data was lost. Only a clock fault keeps its family.
+     * If the rollback failed, the fault never ends.
      */
     private void recordAttempt(FaultEvent event, Aborted aborted) {
         String family = event.planned().fault().equals("clock") ? "clock" : aborted.event();
@@ -344,7 +345,9 @@ final class RunLog implements ScenarioScheduler.Feedback, AutoCloseable {
         String name = "failed attempt at " + event.name();
         long since = Math.max(0, event.time() - aborted.latency().toNanos());
         phase(family, id, "begun", name, event.targets(), Map.of("since", since, "down", List.of()));
-        phase(family, id, "healed", name, event.targets(), Map.of());
+        if (aborted.rolledBack()) {
+            phase(family, id, "healed", name, event.targets(), Map.of());
+        }
     }
 
     /**

@@ -31,7 +31,7 @@ class AbortedInjectionTest {
 
     @Test
     void excusesLateLeaseExpiry() {
-        assertThat(verdict(lateExpiry(new FaultEvent.Aborted(ATTEMPT)))).isEqualTo(Verdict.VALID);
+        assertThat(verdict(lateExpiry(new FaultEvent.Aborted(ATTEMPT, true)))).isEqualTo(Verdict.VALID);
     }
 
     @Test
@@ -41,13 +41,20 @@ class AbortedInjectionTest {
 
     @Test
     void doesNotClaimTheEffectOfTheFault() {
-        assertThat(FaultPeriod.in(lateExpiry(new FaultEvent.Aborted(ATTEMPT))))
+        assertThat(FaultPeriod.in(lateExpiry(new FaultEvent.Aborted(ATTEMPT, true))))
                 .singleElement()
                 .satisfies(period -> {
                     assertThat(period.family()).isEqualTo("aborted");
                     assertThat(period.down()).isEmpty();
                     assertThat(period.to() - period.from()).isEqualTo(ATTEMPT.toNanos());
                 });
+    }
+
+    @Test
+    void lastsUntilTheEndOfTheRunIfRollbackFailed() {
+        assertThat(FaultPeriod.in(lateExpiry(new FaultEvent.Aborted(ATTEMPT, false))))
+                .extracting(FaultPeriod::healed)
+                .containsExactly(false);
     }
 
     /** Records a key that outlives its lease, and the end of an attempt to restore a snapshot. */
