@@ -132,7 +132,10 @@ final class Progress {
                         + Failure.describe(failures));
     }
 
-    /** Reports if all operations stalled until the end of the history, or for most of the time. */
+    /**
+     * Reports if all operations stalled until the end of the history, or for most of the time. A slow restart excuses
+     * only a stall that ended, because nothing else shows that the nodes came back.
+     */
     Optional<String> totalStall() {
         Intervals excused = timeline.excused(Duration.ZERO, RECOVERY);
         List<Stall> stalls = totalStalls();
@@ -140,7 +143,7 @@ final class Progress {
                 .filter(stall -> stall.permanent() && stall.duration(excused) >= LIMIT)
                 .findFirst()
                 .map(stall -> describe("operation", stall))
-                .or(() -> mostOfTheTime("operation", stalls, excused, LIMIT));
+                .or(() -> mostOfTheTime("operation", stalls, recovering, LIMIT));
     }
 
     /** Reports a kind of operation that stalled until the end of the history. */

@@ -148,6 +148,19 @@ class LivenessTest {
         assertThat(run().verdict()).isEqualTo(Verdict.VALID);
     }
 
+    @ParameterizedTest
+    @CsvSource({"17, 18, VALID", "50, 51, UNKNOWN"})
+    void excusesSlowRestartOfAllNodesOnlyDuringRecovery(int recovered, int end, Verdict expected) {
+        for (String f : List.of("read", "write")) {
+            ok(f, 0, 2);
+            send(f, 2, recovered, Type.FAIL, "not-sent: connection refused");
+            ok(f, recovered, end);
+        }
+        fault(2, 4);
+
+        assertThat(run().verdict()).isEqualTo(expected);
+    }
+
     @Test
     void isUnknownWhenWritesDoNotRecoverFromAFault() {
         ok("read", 0, 30);
