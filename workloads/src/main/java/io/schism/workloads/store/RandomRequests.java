@@ -239,15 +239,17 @@ final class RandomRequests {
 
     /**
      * Returns a recent revision or one next to the last compaction, or 0 for the latest if the store has no historical
-     * reads.
+     * reads or may still be empty. An empty store is at revision 0 or 1, depending on the system.
      */
     private long pastRevision() {
         if (known.store.history() && known.compacted > known.oldestWatchable() && random.nextInt(4) == 0) {
             return known.compacted - random.nextInt(2);
         }
-        return !known.store.history()
-                ? 0
-                : Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
+        if (!known.store.history()) {
+            return 0;
+        }
+        long past = Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
+        return known.revision > 1 ? past : 0;
     }
 
     /** Returns a read for use inside a transaction. */
