@@ -80,8 +80,10 @@ public final class Readiness {
     private static EnvironmentException notReady(
             Environment environment, Database system, Duration deadline, List<Node> missing) {
         if (missing.isEmpty()) {
-            return new EnvironmentException(
-                    system.name() + " has no leader after " + deadline.toSeconds() + " s although every node responds");
+            Node node = environment.nodes().get(0);
+            return new EnvironmentException(system.name() + " has no leader after " + deadline.toSeconds()
+                    + " s although every node responds; if a node did become leader, check the adapter's roles()"
+                    + " or leader()\nlast lines of " + node + "'s log:\n" + environment.logTail(node, LOG_TAIL_LINES));
         }
         Node first = missing.get(0);
         return new EnvironmentException(

@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -54,24 +55,43 @@ final class ReadinessTest {
                 .hasMessageStartingWith("silent is not ready after 2 s");
     }
 
-    private void await(Duration timeout, Function<Node, State> states) {
+    @Test
+    void showsLogAndHintWhenNoLeaderIsRecognized() {
+        Database system = (Database) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Database.class, Leadership.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "name" -> "leaderless";
+                    case "ready" -> true;
+                    case "leader" -> Optional.empty();
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+
+        assertThatThrownBy(() -> Readiness.await(environment(node -> State.RUNNING), system, Duration.ZERO))
+                .hasMessageContainingAll("leaderless has no leader", "roles()", "log of n1");
+    }
+
+    private Environment environment(Function<Node, State> states) {
         ProcessControl processes = stub(ProcessControl.class, (proxy, method, arguments) -> {
             queryCount.incrementAndGet();
             return states.apply((Node) arguments[0]);
         });
-        Environment environment = stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
+        return stub(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "nodes" -> List.of(N1, N2);
             case "processes" -> processes;
             case "clientAddress" -> InetSocketAddress.createUnresolved("node", 1);
             case "logTail" -> "log of " + arguments[0];
             default -> throw new UnsupportedOperationException(method.getName());
         });
+    }
+
+    private void await(Duration timeout, Function<Node, State> states) {
         Database system = stub(Database.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "name" -> "silent";
             case "ready" -> false;
             default -> throw new UnsupportedOperationException(method.getName());
         });
-        Readiness.await(environment, system, timeout);
+        Readiness.await(environment(states), system, timeout);
     }
 
     private State hang() {
