@@ -11,6 +11,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.ProviderNotFoundException;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.LinkedHashSet;
@@ -47,7 +48,7 @@ final class PluginClassLoader extends URLClassLoader {
     /**
      * Creates a loader from a class path; see {@link #resolve}.
      *
-     * @throws IllegalArgumentException if an entry does not exist
+     * @throws IllegalArgumentException if an entry does not exist or is the root of a Maven project
      */
     static PluginClassLoader of(String paths) {
         UserPlugins.ClassPath classPath = resolve(paths);
@@ -71,6 +72,10 @@ final class PluginClassLoader extends URLClassLoader {
                 pluginEntries.add(path);
                 libraries.addAll(jars(path.resolveSibling("lib")));
                 continue;
+            }
+            if (Files.isRegularFile(path.resolve("pom.xml"))) {
+                throw new IllegalArgumentException("--plugin (" + entry + ") is a Maven project; build it and specify "
+                        + Path.of(entry, "target"));
             }
             List<Path> classDirectories = Stream.of("classes", "test-classes")
                     .map(path::resolve)
@@ -158,7 +163,7 @@ final class PluginClassLoader extends URLClassLoader {
             try (FileSystem jar = FileSystems.newFileSystem(entry)) {
                 return reader.read(jar.getPath("/"));
             }
-        } catch (IOException e) {
+        } catch (IOException | ProviderNotFoundException e) {
             throw new IllegalArgumentException(
                     "--plugin (" + entry + ") is neither a jar nor a directory of classes", e);
         }

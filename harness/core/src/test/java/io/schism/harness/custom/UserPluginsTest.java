@@ -54,6 +54,23 @@ class UserPluginsTest {
     }
 
     @Test
+    void rejectsFileThatIsNotAJar() {
+        assertThatThrownBy(
+                        () -> UserPlugins.load(classes.resolve("MyStore.java").toString()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageEndingWith("is neither a jar nor a directory of classes");
+    }
+
+    @Test
+    void pointsFromMavenProjectToItsTargetDirectory() throws IOException {
+        Files.writeString(classes.resolve("pom.xml"), "<project/>");
+
+        assertThatThrownBy(() -> UserPlugins.load(classes.toString()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageEndingWith("build it and specify " + classes.resolve("target"));
+    }
+
+    @Test
     void findsAPlainDatabaseAndCreatesOnePerRun() throws IOException {
         Path source = Files.writeString(classes.resolve("PlainStore.java"), """
                 import io.schism.harness.environment.*;
