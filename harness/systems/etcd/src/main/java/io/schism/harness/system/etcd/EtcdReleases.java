@@ -43,7 +43,11 @@ public final class EtcdReleases {
     /** Returns Schism's directory in the user's cache. */
     static Path cache(Map<String, String> environment) {
         String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
-        Path base = cache.isEmpty() ? Path.of(System.getProperty("user.home", "."), ".cache") : Path.of(cache);
+        // HOME comes first, as in the launcher. The JVM takes user.home from the password file.
+        String home = environment.getOrDefault("HOME", "");
+        Path base = cache.isEmpty()
+                ? Path.of(home.isEmpty() ? System.getProperty("user.home", ".") : home, ".cache")
+                : Path.of(cache);
         return base.resolve("schism");
     }
 

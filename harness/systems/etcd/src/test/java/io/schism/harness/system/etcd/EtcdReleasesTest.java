@@ -89,6 +89,7 @@ class EtcdReleasesTest {
         assertThat(EtcdReleases.directory(Map.of("SCHISM_ETCD_DIR", "/x", "XDG_CACHE_HOME", "/y")))
                 .isEqualTo(Path.of("/x"));
         assertThat(EtcdReleases.directory(Map.of("XDG_CACHE_HOME", "/y"))).isEqualTo(Path.of("/y/schism/etcd"));
+        assertThat(EtcdReleases.directory(Map.of("HOME", "/z"))).isEqualTo(Path.of("/z/.cache/schism/etcd"));
         assertThat(EtcdReleases.directory(Map.of())).endsWithRaw(Path.of(".cache/schism/etcd"));
     }
 
