@@ -2,6 +2,7 @@ import io.schism.harness.custom.ClusterClient;
 import io.schism.harness.custom.NotAppliedException;
 import io.schism.harness.custom.ProcessCluster;
 import io.schism.harness.custom.ProcessNode;
+import io.schism.harness.system.ClientContext;
 import io.schism.harness.system.Packaged;
 import io.schism.harness.system.Packaging;
 import java.io.BufferedReader;
@@ -20,7 +21,7 @@ public class MyStore extends ProcessCluster implements Packaged {
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         String nodes = all.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(","));
         return List.of("java", "-Xmx64m", "-cp", classPath(), "StoreNode", "" + node.number(), "" + node.clientPort(),
-                "" + node.peerPorts().get(0), nodes, node.host());
+                "" + node.peerPorts().get(0), nodes, node.host(), "" + node.data());
     }
 
     /** Lets the nodes run in containers and on SSH hosts. */
@@ -46,12 +47,12 @@ public class MyStore extends ProcessCluster implements Packaged {
     }
 
     class Client implements ClusterClient {
-        String node;
+        ClientContext context;
         Socket socket;
 
         @Override
-        public void open(String name) {
-            node = name;
+        public void open(ClientContext context) {
+            this.context = context;
         }
 
         @Override
@@ -71,10 +72,10 @@ public class MyStore extends ProcessCluster implements Packaged {
 
         void connect() throws Exception {
             if (socket != null) return;
-            String[] address = address(node).split(":");
+            String[] address = address(context.node().name()).split(":");
             try {
                 socket = new Socket(address[0], Integer.parseInt(address[1]));
-                socket.setSoTimeout(1000);
+                socket.setSoTimeout((int) context.timeout().toMillis());
             } catch (ConnectException refused) {
                 throw new NotAppliedException(refused.getMessage()); // definite failure: nothing was sent
             }

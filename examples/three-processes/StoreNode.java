@@ -5,6 +5,9 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,17 +20,25 @@ import java.util.concurrent.TimeUnit;
  * replicates them asynchronously. The seeded bug is that every node serves reads from its local replica. With
  * FIXED=true, followers forward reads to the leader.
  *
- * <p>Arguments: node number, client port, peer port, addresses of all nodes, address to listen on.
+ * <p>Arguments: node number, client port, peer port, addresses of all nodes, address to listen on, data directory.
  */
 public class StoreNode {
     static final boolean FIXED = Boolean.parseBoolean(System.getenv("FIXED"));
     static final Map<String, String> DATA = new ConcurrentHashMap<>();
     static boolean isLeader;
     static List<String> nodes;
+    static Path log;
 
     public static void main(String[] args) throws IOException {
         isLeader = args[0].equals("1");
         nodes = List.of(args[3].split(","));
+        log = Files.createDirectories(Path.of(args[5])).resolve("log");
+        if (Files.exists(log)) {
+            for (String entry : Files.readAllLines(log)) {
+                String[] keyAndValue = entry.split(" ");
+                if (keyAndValue.length == 2) DATA.put(keyAndValue[0], keyAndValue[1]);
+            }
+        }
         System.out.println("node " + args[0] + (isLeader ? " leads" : " follows") + " in term 1");
         CompletableFuture.runAsync(() -> serve(args[4], Integer.parseInt(args[2]), true));
         serve(args[4], Integer.parseInt(args[1]), false);
@@ -57,12 +68,13 @@ public class StoreNode {
         }
     }
 
-    static synchronized String apply(String[] request) {
+    static synchronized String apply(String[] request) throws IOException {
         String key = request[1];
         switch (request[0]) {
-            case "copy", "write" -> DATA.put(key, request[2]);
+            case "copy", "write" -> put(key, request[2]);
             case "cas" -> {
-                if (!DATA.replace(key, request[2], request[3])) return "false";
+                if (!request[2].equals(DATA.get(key))) return "false";
+                put(key, request[3]);
             }
             default -> {
                 return DATA.getOrDefault(key, "null");
@@ -81,6 +93,12 @@ public class StoreNode {
             });
         }
         return "true";
+    }
+
+    /** Logs a write and applies it. Without an fsync, the write survives a kill but not a power failure. */
+    static void put(String key, String value) throws IOException {
+        Files.writeString(log, key + " " + value + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        DATA.put(key, value);
     }
 
     /** One connection per node and thread, reopened after an error. */

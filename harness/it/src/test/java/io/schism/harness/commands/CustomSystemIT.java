@@ -122,6 +122,15 @@ class CustomSystemIT {
         }
     }
 
+    /** Users copy this adapter, so it must pass the check that the guide tells them to run. */
+    @Test
+    void fixedStoreMeetsTheContract() throws IOException {
+        assertThat(ForkedJvm.output(
+                        Map.of("FIXED", "true"), "--plugin", classes.toString(), "contract", "--system", "my-store"))
+                .containsPattern("ok +restart")
+                .contains(" 0 failed");
+    }
+
     @Test
     void injectsAndVerifiesCustomFault() throws IOException {
         String output = ForkedJvm.output(
