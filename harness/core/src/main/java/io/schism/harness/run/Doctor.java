@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,11 @@ public final class Doctor {
      * @param name the name of the system
      */
     public List<DoctorCheck> faults(String environment, String name) {
+        return faults(environment, name, line -> {});
+    }
+
+    /** Like {@link #faults(String, String)}, and reports slow steps, such as building an image, to {@code progress}. */
+    public List<DoctorCheck> faults(String environment, String name, Consumer<String> progress) {
         RunOptions run = RunConfiguration.builder()
                 .plugins(plugins)
                 .environment(environment)
@@ -102,7 +108,7 @@ public final class Doctor {
         try {
             directory = ScratchFiles.directory("doctor");
             Database system = configuration.system().create(SystemOptions.local(Map.of(), program));
-            try (Environment cluster = Environments.create(configuration, system, directory, true, line -> {})) {
+            try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
                 Controls controls = new FaultPlanning(configuration).controls(cluster, system);
                 Stream<DoctorCheck> packetFindings =
                         cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));

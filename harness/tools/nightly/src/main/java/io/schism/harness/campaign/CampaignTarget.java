@@ -252,7 +252,7 @@ record CampaignTarget(
         Database system =
                 matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
         List<DoctorCheck> faults = new Doctor(matrix.plugins(), entry.version(), entry.hosts())
-                .faults(entry.environment(), entry.system());
+                .faults(entry.environment(), entry.system(), progress);
         String version = system.description().getOrDefault("version", "");
         return of(entry, matrix, version, system.capabilities()::containsAll, faults, progress);
     }
