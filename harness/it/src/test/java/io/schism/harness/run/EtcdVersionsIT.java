@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +43,7 @@ class EtcdVersionsIT {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"3.5, newest", "3.6, newest", "3.7, 3.6"})
+    @CsvSource({"3.5, newest", "3.7, 3.6"})
     void findsNoViolationUnderEveryFaultFamily(String version, String other) throws IOException {
         NeedsEtcd.version(version);
         List<String> faults = faults(version);
@@ -58,6 +60,13 @@ class EtcdVersionsIT {
         CheckResult result = outcome.result();
         assertThat(unverifiedFaults(outcome)).as(result.reason()).isEmpty();
         assertThat(result.verdict()).as(result.reason()).isNotEqualTo(Verdict.INVALID);
+    }
+
+    /** The default build covers etcd 3.6 only as the second version of the 3.7 run. */
+    @Test
+    @Tag("soak")
+    void findsNoViolationInEtcdThreeSix() throws IOException {
+        findsNoViolationUnderEveryFaultFamily("3.6", "newest");
     }
 
     private RunOutcome run(String version, String other, Path plan, Duration timeLimit) {
