@@ -25,14 +25,10 @@ public final class Scores {
 
     /**
      * Returns the scores stored in {@code $XDG_STATE_HOME/schism}, or in {@code ~/.schism} if that variable is unset.
-     *
-     * @param home the home directory to use if {@code HOME} is unset
      */
     public static Scores of(Map<String, String> environment, Path home) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
-        String variable = environment.getOrDefault("HOME", "");
-        Path base = variable.isEmpty() ? home : Path.of(variable);
-        return new Scores(state.isEmpty() ? base.resolve(".schism") : Path.of(state, "schism"));
+        return new Scores(state.isEmpty() ? home.resolve(".schism") : Path.of(state, "schism"));
     }
 
     /** Returns the best score of a lesson, or empty if it was never completed. */

@@ -1,6 +1,7 @@
 package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.process.HomeDirectory;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.results.report.CommandLine;
 import java.io.IOException;
@@ -43,11 +44,7 @@ public final class EtcdReleases {
     /** Returns Schism's directory in the user's cache. */
     static Path cache(Map<String, String> environment) {
         String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
-        // HOME comes first, as in the launcher. The JVM takes user.home from the password file.
-        String home = environment.getOrDefault("HOME", "");
-        Path base = cache.isEmpty()
-                ? Path.of(home.isEmpty() ? System.getProperty("user.home", ".") : home, ".cache")
-                : Path.of(cache);
+        Path base = cache.isEmpty() ? HomeDirectory.of(environment).resolve(".cache") : Path.of(cache);
         return base.resolve("schism");
     }
 

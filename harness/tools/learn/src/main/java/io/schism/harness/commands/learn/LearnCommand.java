@@ -7,6 +7,7 @@ import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.console.Wrapping;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.process.HomeDirectory;
 import io.schism.harness.lessons.Lesson;
 import io.schism.harness.lessons.LessonCatalog;
 import io.schism.harness.lessons.Phrases;
@@ -75,7 +76,7 @@ public final class LearnCommand extends Subcommand {
     public Integer call() {
         PrintWriter out = out();
         Phrases phrases = Phrases.in(language());
-        Scores scores = Scores.of(System.getenv(), Path.of(System.getProperty("user.home")));
+        Scores scores = Scores.of(System.getenv(), HomeDirectory.of(System.getenv()));
         if (reset) {
             scores.reset();
             print(out, phrases.format("forgotten"));
