@@ -17,8 +17,8 @@ public class FaultException extends RuntimeException {
 
     /**
      * Runs a rollback after a failure. If the rollback also fails, that is added to {@code failure} as a suppressed
-     * exception, which {@link #rolledBack} detects; the caller then throws {@code failure}. The interrupt flag, which may have caused the failure, is
-     * cleared during the rollback and restored afterwards.
+     * exception, which {@link #rolledBack} detects; the caller then throws {@code failure}. The interrupt flag, which
+     * may have caused the failure, is cleared during the rollback and restored afterwards.
      */
     public static void rollBack(RuntimeException failure, Runnable rollback) {
         boolean interrupted = Thread.interrupted();

@@ -248,6 +248,7 @@ final class RandomRequests {
         if (!known.store.history()) {
             return 0;
         }
+        // Draw in either case, so that the current revision does not shift the random sequence.
         long past = Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
         return known.revision > 1 ? past : 0;
     }

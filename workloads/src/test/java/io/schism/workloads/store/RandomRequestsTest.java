@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RandomRequestsTest {
-    /** A store whose revision is its log index starts at 0, and would reject revision 1 as a future revision. */
+    /** Unlike etcd, a store may start at revision 0. Until its first write, it then rejects a read at revision 1. */
     @ParameterizedTest
     @CsvSource({"1, false", "2, true"})
     void readsPastRevisionsOnlyOnceTheStoreIsKnownToHaveOne(long revision, boolean expected) {

@@ -25,7 +25,7 @@ public final class UserPlugins {
     /**
      * Returns the files that {@link #load} would use.
      *
-     * @throws IllegalArgumentException if an entry of the path does not exist
+     * @throws IllegalArgumentException if an entry of the path does not exist or is the root of a Maven project
      */
     public static ClassPath classPath(String path) {
         return PluginClassLoader.resolve(path);

@@ -62,7 +62,7 @@ class EtcdVersionsIT {
         assertThat(result.verdict()).as(result.reason()).isNotEqualTo(Verdict.INVALID);
     }
 
-    /** The default build covers etcd 3.6 only as the second version of the 3.7 run. */
+    /** A soak test, to keep CI short. CI runs etcd 3.6 only as the {@code upgrade-to} version of the 3.7 test. */
     @Test
     @Tag("soak")
     void findsNoViolationInEtcdThreeSix() throws IOException {

@@ -189,7 +189,7 @@ public final class ImageSpec {
             Path runtime = tempDirectory.resolve("runtime");
             Programs.output(
                     javaHome().resolve("bin/jlink").toString(),
-                    // jlink runs for a few seconds, and these options halve its CPU time.
+                    // jlink is short-lived, so C1 and the serial collector halve its CPU time.
                     "-J-XX:TieredStopAtLevel=1",
                     "-J-XX:+UseSerialGC",
                     "--add-modules",
