@@ -47,6 +47,7 @@ public record FaultPeriod(
         MAINTENANCE,
         MEMBERSHIP,
         MEMORY,
+        MESSAGE,
         PACKET,
         PARTITION,
         PAUSE,

@@ -9,6 +9,7 @@ import io.schism.nemesis.internal.clock.ClockFaults;
 import io.schism.nemesis.internal.disk.DiskFaults;
 import io.schism.nemesis.internal.event.FileEvents;
 import io.schism.nemesis.internal.event.LogEvents;
+import io.schism.nemesis.internal.event.MessageEvents;
 import io.schism.nemesis.internal.event.RoleEvents;
 import io.schism.nemesis.internal.network.NetworkFaults;
 import io.schism.nemesis.internal.operator.OperatorFaults;
@@ -78,7 +79,8 @@ public final class FaultCatalog {
         families.addAll(DiskFaults.families());
         families.addAll(OperatorFaults.families());
         providers.forEach(provider -> families.addAll(provider.families()));
-        List<EventSource> sources = new ArrayList<>(List.of(new RoleEvents(), new LogEvents(), new FileEvents()));
+        List<EventSource> sources =
+                new ArrayList<>(List.of(new RoleEvents(), new LogEvents(), new FileEvents(), new MessageEvents()));
         providers.forEach(provider -> sources.addAll(provider.eventSources()));
         return new FaultCatalog(
                 families,

@@ -14,6 +14,9 @@ public record Control<P>(String description, Class<P> port) {
     /** Delays, drops, duplicates, reorders, corrupts and rate-limits packets. */
     public static final Control<NetworkControl> PACKETS = new Control<>("packet control", NetworkControl.class);
 
+    /** Holds and drops Raft messages. */
+    public static final Control<MessageControl> MESSAGES = new Control<>("decoded Raft messages", MessageControl.class);
+
     /** Freezes nodes. */
     public static final Control<FreezeControl> FREEZER = new Control<>("the cgroup freezer", FreezeControl.class);
 

@@ -10,6 +10,8 @@ import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
+import io.schism.nemesis.control.Link;
+import io.schism.nemesis.control.MessageControl.Message;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
@@ -135,6 +137,9 @@ class FaultContractTest {
         for (Node node : cluster.nodes()) {
             cluster.disks()
                     .report(new FileOperation(node, Kind.SYNC, Phase.BEFORE, "log", "", 1, 0, ByteBuffer.allocate(0)));
+            cluster.nodes().stream()
+                    .filter(peer -> !peer.equals(node))
+                    .forEach(peer -> cluster.messages().send(new Message(new Link(node, peer), "vote", false, "vote")));
         }
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!activeFault.verify().verified()) {

@@ -21,6 +21,7 @@ import io.schism.nemesis.control.MemberReplacement;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MemoryControl.MemoryLimit;
+import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.Node;
@@ -47,6 +48,7 @@ public final class NoOpPorts {
 
     public Controls controls() {
         return Controls.builder(cluster, new Processes(), new Network())
+                .add(MessageControl.class, new SimulatedMessages())
                 .add(FreezeControl.class, new Freezer())
                 .add(ClockControl.class, new Clocks())
                 .add(CpuControl.class, new Cpu())

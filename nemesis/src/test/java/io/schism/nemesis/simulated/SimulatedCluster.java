@@ -10,6 +10,7 @@ import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
+import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.SnapshotControl;
@@ -35,6 +36,7 @@ public final class SimulatedCluster implements ClusterView {
     private final SimulatedFreezer freezer = new SimulatedFreezer();
     private final SimulatedClocks clocks = new SimulatedClocks();
     private final SimulatedApiServers apiServers = new SimulatedApiServers(true);
+    private final SimulatedMessages messages = new SimulatedMessages();
     private final SimulatedResources resources;
     private final SimulatedDisks disks;
     private final SimulatedOperator operator;
@@ -97,6 +99,10 @@ public final class SimulatedCluster implements ClusterView {
         return network;
     }
 
+    public SimulatedMessages messages() {
+        return messages;
+    }
+
     public SimulatedDisks disks() {
         return disks;
     }
@@ -118,6 +124,7 @@ public final class SimulatedCluster implements ClusterView {
     /** Returns a builder that has all controls, to which a test can add its own. */
     public Controls.Builder allControlsBuilder() {
         return Controls.builder(this, processes, network)
+                .add(MessageControl.class, messages)
                 .add(FreezeControl.class, freezer)
                 .add(ClockControl.class, clocks)
                 .add(CpuControl.class, resources.cpu())
@@ -145,6 +152,7 @@ public final class SimulatedCluster implements ClusterView {
     /** Returns whether all nodes, links, clocks and disks are healthy and the membership is unchanged. */
     public boolean healthy() {
         return network.clean()
+                && messages.clean()
                 && clocks.noneSkewed()
                 && resources.free()
                 && disks.healthy()

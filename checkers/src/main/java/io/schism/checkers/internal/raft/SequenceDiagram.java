@@ -47,18 +47,7 @@ public final class SequenceDiagram {
         }
 
         private static Step message(RaftEvent event, String verb, RaftMessage message) {
-            boolean empty = message.entries().isEmpty();
-            String fields = join(
-                    message.rejected() ? "rejected" : "",
-                    field("term", message.term()),
-                    empty ? field("index", message.index()) : range(message.entries()),
-                    empty ? field("log term", message.logTerm()) : "",
-                    field("commit", message.commit()));
-            return new Step(
-                    event.time(),
-                    message.from(),
-                    message.to(),
-                    verb + message.type().id() + (fields.isEmpty() ? "" : ": " + fields));
+            return new Step(event.time(), message.from(), message.to(), verb + SequenceDiagram.label(message));
         }
 
         private static String content(Written write) {
@@ -97,6 +86,18 @@ public final class SequenceDiagram {
         public String describe() {
             return timestamp() + "  " + (from.equals(to) ? from : from + " -> " + to) + "  " + label;
         }
+    }
+
+    /** Returns the type and the main fields of a message, such as {@code vote: term 5, index 90, log term 4}. */
+    public static String label(RaftMessage message) {
+        boolean empty = message.entries().isEmpty();
+        String fields = Step.join(
+                message.rejected() ? "rejected" : "",
+                Step.field("term", message.term()),
+                empty ? Step.field("index", message.index()) : Step.range(message.entries()),
+                empty ? Step.field("log term", message.logTerm()) : "",
+                Step.field("commit", message.commit()));
+        return message.type().id() + (fields.isEmpty() ? "" : ": " + fields);
     }
 
     /** Returns a standalone SVG image that highlights the last step. */

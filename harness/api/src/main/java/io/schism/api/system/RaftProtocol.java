@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * docs/reference/raft-trace.md}.
  *
  * <p>All decoders of a run are called on one thread, with copies of the bytes. If one throws, the rest of the run is
- * reported as not checked; links and disks are not affected.
+ * reported as not checked, and no further message is held or dropped; links and disks are not affected.
  */
 public interface RaftProtocol {
     /** Returns why the peer traffic cannot be decoded with the current settings, or empty if it can. */
@@ -62,6 +62,15 @@ public interface RaftProtocol {
 
         /** Decodes the next bytes of the node that accepted it. */
         void fromServer(byte[] bytes) throws IOException;
+
+        /**
+         * Returns whether the piece that was decoded last could be removed from its stream, or swapped with an adjacent
+         * piece of this kind, without changing how the receiver reads the rest. Otherwise, holding one of its messages
+         * holds the whole connection, and dropping one resets it.
+         */
+        default boolean lastPieceIsSeparable() {
+            return false;
+        }
     }
 
     /** Decodes the writes to one file. */

@@ -87,7 +87,38 @@ public interface Tappable {
         /** Reports the next bytes of the sender. The observer must neither change nor keep the buffer. */
         default void sent(ByteBuffer bytes) {}
 
-        /** Reports that the first {@code total} bytes of the flow may reach the receiver from now on. */
+        /** Returns whether the next bytes must be passed to {@link #intercepted} instead of {@link #sent}. */
+        default boolean intercepts() {
+            return false;
+        }
+
+        /** Takes the next bytes of the sender. Called for all bytes until every piece has been handed back. */
+        default void intercepted(Piece piece) {
+            piece.forward();
+        }
+
+        /**
+         * Reports that the first {@code total} bytes of the flow may reach the receiver from now on. Intercepted bytes
+         * count in the order in which they were forwarded.
+         */
         default void delivering(long total) {}
+    }
+
+    /**
+     * Bytes that were taken out of a connection. Exactly one of the three actions hands them back, from any thread;
+     * the actions of one flow take effect in the order of their calls.
+     */
+    interface Piece {
+        /** Returns the bytes, which must not be changed. */
+        byte[] bytes();
+
+        /** Sends the bytes on over the link. */
+        void forward();
+
+        /** Leaves the bytes out of the stream. */
+        void discard();
+
+        /** Resets the connection after what has been forwarded so far. */
+        void resetConnection();
     }
 }

@@ -4,22 +4,31 @@ import io.schism.api.internal.tap.Tappable;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.core.internal.protocol.TraceAssembler.DecodedPiece;
 import io.schism.core.internal.protocol.TraceAssembler.Direction;
 import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies peer traffic into a queue, and merges it with the journal of the disks. The order is causal: each observation
- * is queued before its node can proceed, and follows all that the journal held at that moment. No source ever waits: if
- * the queue or the journal is full, the trace ends with a gap. Thread-safe, but only one thread may {@link #drain}.
+ * is queued before its node can proceed, and follows all that the journal held at that moment. If the queue or the
+ * journal is full, the trace ends with a gap. Thread-safe, but only one thread may {@link #drain}.
+ *
+ * <p>Traffic waits for the decoder only while the {@link MessageGate} has interceptors. After a gap, all of it passes.
  */
 final class DecodingTap implements Tappable.Tap {
     /** The bytes that are charged for an observation on top of its data. */
@@ -33,11 +42,16 @@ final class DecodingTap implements Tappable.Tap {
     private final Consumer<RaftEvent> events;
     private final TraceAssembler assembler;
     private final Tappable.Journal journal;
+    private final MessageGate gate;
+    private volatile @Nullable Thread decoder;
     private volatile boolean accepting = true;
     private boolean ended;
 
     private interface Step {
         void run(long time) throws IOException;
+
+        /** Called if the step failed, or will never run because the trace has ended. */
+        default void abandon() {}
     }
 
     private record Observed(long time, long journalPosition, int size, Step step) {}
@@ -47,6 +61,7 @@ final class DecodingTap implements Tappable.Tap {
             RaftProtocol protocol,
             List<Node> voters,
             Tappable.Journal journal,
+            MessageGate gate,
             LongSupplier clock,
             long capacity,
             Consumer<RaftEvent> events) {
@@ -55,6 +70,7 @@ final class DecodingTap implements Tappable.Tap {
         free = new AtomicLong(capacity);
         assembler = new TraceAssembler(protocol, voters, events);
         this.journal = journal;
+        this.gate = gate;
     }
 
     @Override
@@ -69,6 +85,7 @@ final class DecodingTap implements Tappable.Tap {
 
     private Tappable.Flow open(Direction direction) {
         add(0, time -> assembler.open(time, direction));
+        InterceptedPieces pieces = new InterceptedPieces();
         return new Tappable.Flow() {
             @Override
             public Tappable.Flow accepted() {
@@ -79,8 +96,19 @@ final class DecodingTap implements Tappable.Tap {
             public void sent(ByteBuffer bytes) {
                 if (accepting) {
                     byte[] copy = copy(bytes);
-                    add(copy.length, time -> assembler.sent(time, direction, copy));
+                    add(copy.length, time -> assembler.forwarded(direction, assembler.sent(time, direction, copy)));
                 }
+            }
+
+            @Override
+            public boolean intercepts() {
+                return accepting && gate.hasInterceptors();
+            }
+
+            @Override
+            public void intercepted(Tappable.Piece piece) {
+                add(piece.bytes().length, new Decision(direction, piece.bytes(), pieces.add(piece)));
+                LockSupport.unpark(decoder);
             }
 
             @Override
@@ -88,6 +116,36 @@ final class DecodingTap implements Tappable.Tap {
                 add(0, time -> assembler.delivering(time, direction, total));
             }
         };
+    }
+
+    /** Decodes an intercepted piece, and settles it once the gate has decided on all its messages. */
+    private final class Decision implements Step {
+        private final Direction direction;
+        private final byte[] bytes;
+        private final InterceptedPieces.Pending pending;
+
+        Decision(Direction direction, byte[] bytes, InterceptedPieces.Pending pending) {
+            this.direction = direction;
+            this.bytes = bytes;
+            this.pending = pending;
+        }
+
+        @Override
+        public void run(long time) throws IOException {
+            DecodedPiece piece = assembler.sent(time, direction, bytes);
+            pending.decoded(piece.separable(), () -> add(0, later -> assembler.forwarded(direction, piece)));
+            CompletableFuture<Fate> fate = CompletableFuture.completedFuture(Fate.DELIVER);
+            for (Sent sent : piece.messages()) {
+                fate = fate.thenCombine(
+                        gate.decide(direction.link(), sent), (one, other) -> one == Fate.DROP ? one : other);
+            }
+            var unused = fate.exceptionally(failure -> Fate.DELIVER).thenAccept(pending::settle);
+        }
+
+        @Override
+        public void abandon() {
+            pending.settle(Fate.DELIVER);
+        }
     }
 
     private void decode(long ageNanos, FileOperation operation) throws IOException {
@@ -113,14 +171,20 @@ final class DecodingTap implements Tappable.Tap {
 
     private void add(int bytes, Step step) {
         if (!accepting) {
-            return;
-        }
-        if (free.addAndGet(-bytes - OVERHEAD) >= 0) {
+            step.abandon();
+        } else if (free.addAndGet(-bytes - OVERHEAD) >= 0) {
             queue.add(new Observed(clock.getAsLong(), journal.position(), bytes + OVERHEAD, step));
         } else {
             queue.add(new Observed(clock.getAsLong(), 0, 0, time -> end(time, OVERLOAD)));
             accepting = false;
+            step.abandon();
         }
+    }
+
+    /** Waits until traffic is waiting for the decoder, or at most for the given time. */
+    void awaitTraffic(Duration timeout) {
+        decoder = Thread.currentThread();
+        LockSupport.parkNanos(timeout.toNanos());
     }
 
     /** Decodes what is queued, and passes on the events. */
@@ -139,6 +203,9 @@ final class DecodingTap implements Tappable.Tap {
                 end(next.time(), "a message or log record cannot be decoded: " + e.getMessage());
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 end(next.time(), "decoding or checking failed: " + e);
+            }
+            if (ended) {
+                next.step().abandon();
             }
         }
     }

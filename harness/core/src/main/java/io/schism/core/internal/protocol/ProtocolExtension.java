@@ -1,9 +1,11 @@
 package io.schism.core.internal.protocol;
 
+import io.schism.api.environment.Environment;
 import io.schism.api.event.EventChecker;
 import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunExtension;
 import io.schism.api.internal.tap.Tappable;
+import io.schism.api.system.Database;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.internal.raft.ProtocolMode;
@@ -13,11 +15,10 @@ import io.schism.checkers.internal.raft.RaftTraceReader;
 import io.schism.nemesis.control.Node;
 import io.schism.platform.internal.DaemonThread;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because a backlog on the event
@@ -26,18 +27,37 @@ import java.util.concurrent.locks.LockSupport;
 public final class ProtocolExtension implements RunExtension {
     private static final long MAX_QUEUE_BYTES = 128 << 20;
     private static final long MAX_TRACE_BYTES = 64 << 20;
-    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private final ProtocolMode mode;
     private final long diskBudget;
+    private final MessageGate gate;
     private Runnable onDetach = () -> {};
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
     private volatile boolean detached;
 
-    /** Creates the extension for one run. {@code diskBudget}, in bytes, also limits the stored trace. */
-    public ProtocolExtension(ProtocolMode mode, long diskBudget) {
+    /**
+     * Creates the extension for one run.
+     *
+     * @param diskBudget limits the stored trace, in bytes
+     * @param gate the run's {@link #gate}
+     */
+    public ProtocolExtension(ProtocolMode mode, long diskBudget, MessageGate gate) {
         this.mode = mode;
         this.diskBudget = diskBudget;
+        this.gate = gate;
+    }
+
+    /** Returns a gate for the messages of a run, which is unsupported if they will not be decoded. */
+    public static MessageGate gate(ProtocolMode mode, Environment environment, Database system) {
+        if (!(system instanceof RaftProtocol protocol)) {
+            return new MessageGate(Optional.of("the system does not decode its Raft messages; implement RaftProtocol"));
+        } else if (!(environment instanceof Tappable)) {
+            return new MessageGate(Optional.of("this environment does not show Raft messages; use --env local"));
+        } else if (mode == ProtocolMode.OFF) {
+            return new MessageGate(Optional.of("Raft messages are not decoded; remove --protocol off"));
+        }
+        return new MessageGate(protocol.raftUnsupportedReason());
     }
 
     @Override
@@ -86,7 +106,7 @@ public final class ProtocolExtension implements RunExtension {
                 run.events()::note);
         long capacity = Math.min(MAX_QUEUE_BYTES, Runtime.getRuntime().maxMemory() / 8);
         DecodingTap tap =
-                new DecodingTap(protocol, nodes, journal, run.events()::nanos, capacity, trace.andThen(checker));
+                new DecodingTap(protocol, nodes, journal, gate, run.events()::nanos, capacity, trace.andThen(checker));
         environment.tap(tap);
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {
@@ -99,12 +119,16 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private void follow(DecodingTap tap, RaftChecker checker) {
+        long reported = System.nanoTime();
         boolean last;
         do {
-            LockSupport.parkNanos(IDLE_NANOS);
+            tap.awaitTraffic(INTERVAL);
             last = detached;
             tap.drain();
-            report = checker.report();
+            if (last || System.nanoTime() - reported >= INTERVAL.toNanos()) {
+                report = checker.report();
+                reported = System.nanoTime();
+            }
         } while (!last);
     }
 

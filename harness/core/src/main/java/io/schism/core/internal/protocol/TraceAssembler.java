@@ -19,6 +19,7 @@ import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
+import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -75,7 +76,14 @@ final class TraceAssembler {
         Direction opposite() {
             return new Direction(to, from, this);
         }
+
+        Link link() {
+            return new Link(from, to);
+        }
     }
+
+    /** The messages that a piece of {@code length} bytes completes; see {@link ConnectionDecoder#lastPieceIsSeparable}. */
+    record DecodedPiece(List<Sent> messages, int length, boolean separable) {}
 
     /**
      * A message, and the offset of the piece that completed it. It counts as delivered with the first byte of that
@@ -142,22 +150,27 @@ final class TraceAssembler {
         }
     }
 
-    void sent(long time, Direction direction, byte[] bytes) throws IOException {
+    /** Decodes the next bytes of a sender. */
+    DecodedPiece sent(long time, Direction direction, byte[] bytes) throws IOException {
         if (direction.epoch != epoch || direction.decoder == null) {
-            return;
+            return new DecodedPiece(List.of(), bytes.length, false);
         }
         if (direction.request == null) {
             direction.decoder.fromClient(bytes);
         } else {
             direction.decoder.fromServer(bytes);
         }
-        for (RaftMessage message : decoded) {
-            Sent sent = new Sent(time, message, direction.incarnation);
-            direction.inFlight.add(new InFlight(sent, direction.bytes));
-            events.accept(sent);
-        }
+        List<Sent> messages = new ArrayList<>(decoded.size());
+        decoded.forEach(message -> messages.add(new Sent(time, message, direction.incarnation)));
         decoded.clear();
-        direction.bytes += bytes.length;
+        messages.forEach(events);
+        return new DecodedPiece(messages, bytes.length, direction.decoder.lastPieceIsSeparable());
+    }
+
+    /** Notes the piece that the receiver gets next. */
+    void forwarded(Direction direction, DecodedPiece piece) {
+        piece.messages().forEach(sent -> direction.inFlight.add(new InFlight(sent, direction.bytes)));
+        direction.bytes += piece.length();
     }
 
     void delivering(long time, Direction direction, long total) {

@@ -13,6 +13,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
 import io.schism.checkers.internal.Formats;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.protocol.MessageGate;
 import io.schism.core.internal.protocol.ProtocolExtension;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.replica.RoleWatch;
@@ -45,6 +46,7 @@ final class Deployment implements AutoCloseable {
 
     private @Nullable Environment environment;
     private @Nullable Controls controls;
+    private @Nullable MessageGate messages;
     private List<Checker> systemCheckers = List.of();
     private boolean prepared;
 
@@ -61,7 +63,8 @@ final class Deployment implements AutoCloseable {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS);
         environment = Environments.create(configuration, system, directory.path(), disks, run.progressLog());
-        controls = planning.controls(environment, system, events);
+        messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
+        controls = planning.controls(environment, system, events, messages);
         controls.processes()
                 .observe(this::starting, node -> events.publish(new ProcessExited(events.nanos(), node, true)));
         FaultPlanning.Faults faults = planning.faults(controls, system, events, directory.path(), run.progressLog());
@@ -70,7 +73,7 @@ final class Deployment implements AutoCloseable {
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
         attach(new ProtocolExtension(
-                configuration.protocol(), configuration.soak().diskBudget()));
+                configuration.protocol(), configuration.soak().diskBudget(), messages));
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
         environment.prepare(faults.needs());
         Lifecycle.of(system).prepare(environment, directory.path());
@@ -109,6 +112,10 @@ final class Deployment implements AutoCloseable {
 
     Controls controls() {
         return Objects.requireNonNull(controls);
+    }
+
+    MessageGate messages() {
+        return Objects.requireNonNull(messages);
     }
 
     /** Publishes log lines and role changes until the nodes have stopped. */

@@ -16,6 +16,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.api.system.Upgrades;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.internal.Formats;
+import io.schism.core.internal.protocol.ProtocolExtension;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.control.AdminControl;
@@ -27,6 +28,7 @@ import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
+import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
@@ -144,25 +146,28 @@ final class FaultPlanning {
 
     /** Returns the controls that the environment and the system offer to faults. */
     Controls controls(Environment environment, Database system) {
-        return offeredControls(environment, system).build();
+        return offeredControls(
+                        environment, system, ProtocolExtension.gate(configuration.protocol(), environment, system))
+                .build();
     }
 
     /** Returns the controls of a run, whose events can trigger faults. */
-    Controls controls(Environment environment, Database system, EventStream events) {
+    Controls controls(Environment environment, Database system, EventStream events, MessageControl messages) {
         if (configuration.targeted()
                 || explicitPlan.orElse(Plan.NONE).faults().stream()
                         .anyMatch(fault -> !fault.triggers().isEmpty())) {
             reportedLeader.follow(events);
         }
-        return offeredControls(environment, system)
+        return offeredControls(environment, system, messages)
                 .add(NodeReports.class, new StreamedReports(environment, system, events))
                 .build();
     }
 
-    private Controls.Builder offeredControls(Environment environment, Database system) {
+    private Controls.Builder offeredControls(Environment environment, Database system, MessageControl messages) {
         Controls.Builder controls = Controls.builder(
                         new View(environment, system, reportedLeader), environment.processes(), environment.network())
                 .add(ClusterView.Services.class, new ClusterView.Services(environment.services()))
+                .add(MessageControl.class, messages)
                 .add(ClockControl.class, environment.clocks())
                 .add(FreezeControl.class, environment.freezer())
                 .add(CpuControl.class, environment.cpu())

@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
+import io.schism.core.internal.protocol.MessageGate;
 import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -35,6 +36,11 @@ public final class LiveCluster {
     /** Returns the environment, for observing the nodes. Faults must go through {@link #inject} to be recorded. */
     public Environment environment() {
         return deployment.environment();
+    }
+
+    /** Returns the messages that faults hold, to inspect them or to settle them one by one. */
+    public MessageGate messages() {
+        return deployment.messages();
     }
 
     /** Returns the system under test. */

@@ -17,12 +17,17 @@ import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.MessageControl.Fate;
+import io.schism.nemesis.control.MessageControl.Interception;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -32,10 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class DecodingTapTest {
     private static final Node A = new Node("a");
     private static final Node B = new Node("b");
+    private static final int INSEPARABLE = 9;
 
     private final List<RaftEvent> events = new ArrayList<>();
+    private final List<String> handedBack = new ArrayList<>();
+    private final MessageGate gate = new MessageGate(Optional.empty());
     private final DecodingTap tap =
-            new DecodingTap(BytesAreTerms::new, List.of(A, B), new Syncs(), () -> 0, 2_000, events::add);
+            new DecodingTap(BytesAreTerms::new, List.of(A, B), new Syncs(), gate, () -> 0, 2_000, events::add);
 
     private long syncs;
 
@@ -67,17 +75,25 @@ final class DecodingTapTest {
         }
     }
 
-    /** Each positive byte is a vote request of that term. */
+    /** Each positive byte is a vote request of that term. It is separable unless it is {@link #INSEPARABLE}. */
     private static final class BytesAreTerms implements RaftProtocol.Decoder {
         @Override
         public RaftProtocol.ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
             return new RaftProtocol.ConnectionDecoder() {
+                private byte last;
+
+                @Override
+                public boolean lastPieceIsSeparable() {
+                    return last != INSEPARABLE;
+                }
+
                 @Override
                 public void fromClient(byte[] bytes) throws IOException {
                     if (bytes[0] <= 0) {
                         throw new IOException("no term");
                     }
-                    messages.accept(vote(bytes[0]));
+                    last = bytes[0];
+                    messages.accept(vote(last));
                 }
 
                 @Override
@@ -104,6 +120,40 @@ final class DecodingTapTest {
         flow.sent(ByteBuffer.wrap(new byte[] {(byte) term}));
     }
 
+    private void intercept(Flow flow, int... terms) {
+        for (int term : terms) {
+            flow.intercepted(new Tappable.Piece() {
+                @Override
+                public byte[] bytes() {
+                    return new byte[] {(byte) term};
+                }
+
+                @Override
+                public void forward() {
+                    handedBack.add("forward " + term);
+                }
+
+                @Override
+                public void discard() {
+                    handedBack.add("discard " + term);
+                }
+
+                @Override
+                public void resetConnection() {
+                    handedBack.add("reset " + term);
+                }
+            });
+        }
+        tap.drain();
+    }
+
+    /** Gives the message of one term a fate, and delivers all others. */
+    private Interception decide(int term, CompletableFuture<Fate> fate) {
+        return gate.intercept(message -> message.description().equals("vote: term " + term)
+                ? fate
+                : CompletableFuture.completedFuture(Fate.DELIVER));
+    }
+
     private List<RaftEvent> drained() {
         events.clear();
         tap.drain();
@@ -122,6 +172,65 @@ final class DecodingTapTest {
         syncs = -1;
         send(flow, 3);
         assertThat(drained()).hasExactlyElementsOfTypes(Gap.class);
+    }
+
+    @Test
+    void letsSeparablePiecesOvertakeAHeldOneAndTracesThatOrder() {
+        Flow flow = tap.connecting(A, B);
+        try (Interception hold = decide(1, new CompletableFuture<>())) {
+            assertThat(flow.intercepts()).isTrue();
+            intercept(flow, 1, 2, INSEPARABLE, 3);
+            flow.delivering(1);
+
+            assertThat(handedBack).containsExactly("forward 2");
+            assertThat(drained()).containsExactly(new Delivered(0, vote(2), 0));
+        }
+        assertThat(handedBack).containsExactly("forward 2", "forward 1", "forward 9", "forward 3");
+        assertThat(flow.intercepts()).isFalse();
+        assertThat(gate.held()).isEmpty();
+    }
+
+    @Test
+    void holdsAllBehindAnInseparablePieceAndResetsTheConnectionToDropIt() {
+        decide(1, CompletableFuture.completedFuture(Fate.DROP));
+        decide(INSEPARABLE, new CompletableFuture<>());
+        intercept(tap.connecting(A, B), 1, INSEPARABLE, 2);
+        assertThat(handedBack).containsExactly("discard 1");
+        assertThat(gate.held()).map(held -> held.sent().message()).containsExactly(vote(INSEPARABLE));
+
+        long id = gate.held().get(0).id();
+        assertThat(gate.settle(id, Fate.DROP)).isTrue();
+
+        assertThat(handedBack).startsWith("discard 1", "reset 9");
+        assertThat(gate.settle(id, Fate.DELIVER)).isFalse();
+    }
+
+    @Test
+    void showsAHeldMessageToTheFaultThatItTriggered() {
+        Interception trigger = decide(1, new CompletableFuture<>());
+        intercept(tap.connecting(A, B), 1);
+
+        decide(1, CompletableFuture.completedFuture(Fate.DROP));
+        trigger.close();
+
+        assertThat(handedBack).containsExactly("discard 1");
+    }
+
+    @Test
+    void forwardsEverythingOnceDecodingHasFailed() {
+        decide(2, CompletableFuture.completedFuture(Fate.DROP));
+        Flow flow = tap.connecting(A, B);
+
+        intercept(flow, 1, -1, 2);
+        intercept(flow, 2);
+
+        assertThat(handedBack).containsExactly("forward 1", "forward -1", "forward 2", "forward 2");
+        assertThat(flow.intercepts()).isFalse();
+    }
+
+    @Test
+    void offersEveryTypeOfMessageToFaults() {
+        assertThat(List.of(MessageType.values())).map(MessageType::id).containsExactlyElementsOf(MessageControl.TYPES);
     }
 
     @Test

@@ -178,7 +178,8 @@ public final class LeaseExpiryCause {
         String node = suspect.old.node();
         boolean partitioned = context.activeFaults(Math.min(suspect.next.span().from(), suspect.steppedDown))
                 .anyMatch(fault -> CauseContext.cuts(fault, node)
-                        || (fault.is(Family.PACKET) && fault.targets().contains(node)));
+                        || (fault.is(Family.PACKET, Family.MESSAGE)
+                                && fault.targets().contains(node)));
         if (partitioned) {
             return Rule.LEASES_AFTER_PARTITION;
         }

@@ -193,6 +193,10 @@ final class Connection {
         }
     }
 
+    boolean closed() {
+        return closed;
+    }
+
     /** Resets both ends. */
     void reset() {
         if (closed) {

@@ -109,6 +109,12 @@ final class EventLoop implements AutoCloseable {
         }
     }
 
+    /** Runs the task on the loop without waiting for it. Tasks run in order, and not at all once the loop is closed. */
+    void execute(Runnable task) {
+        tasks.add(task);
+        selector.wakeup();
+    }
+
     /**
      * Schedules the task for when {@link System#nanoTime()} reaches the given time. It cannot be cancelled. Call only
      * on the loop.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * order. End of stream and resets use the same queue, so a dropped link hides them too. Confined to the event loop.
  *
  * <p>The queue holds {@value #CAPACITY} bytes. When it is full, the pipe stops reading, the kernel's buffers fill, and
- * the sender blocks as it would on a full TCP window.
+ * the sender blocks as it would on a full TCP window. Bytes that the observer has intercepted count as queued.
  */
 final class Pipe {
     static final int CAPACITY = 512 * 1024;
@@ -40,6 +40,48 @@ final class Pipe {
         }
     }
 
+    private final class InterceptedPiece implements Tappable.Piece {
+        private final byte[] bytes;
+
+        InterceptedPiece(byte[] bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public byte[] bytes() {
+            return bytes;
+        }
+
+        @Override
+        public void forward() {
+            handBack(() -> send(ByteBuffer.wrap(bytes)));
+        }
+
+        @Override
+        public void discard() {
+            handBack(() -> {});
+        }
+
+        @Override
+        public void resetConnection() {
+            handBack(() -> {
+                ended = true;
+                enqueueEnd(Kind.RESET);
+            });
+        }
+
+        private void handBack(Runnable action) {
+            loop.execute(() -> {
+                intercepted -= bytes.length + CHUNK_OVERHEAD;
+                if (!connection.closed() && !finished && !endQueued) {
+                    action.run();
+                    queueEndIfDue();
+                    flush();
+                }
+            });
+        }
+    }
+
     private final Connection connection;
     private final EventLoop loop;
     private final LinkState link;
@@ -51,6 +93,12 @@ final class Pipe {
     private long delivered;
 
     private int queued;
+    /** The bytes that the observer has yet to hand back, with their overhead. */
+    private int intercepted;
+    /** How the source ended, which the destination learns only after the intercepted bytes. */
+    private @Nullable Kind sourceEnd;
+
+    private boolean endQueued;
     private long lastRelease = System.nanoTime();
     private boolean ended;
     private boolean finished;
@@ -130,12 +178,35 @@ final class Pipe {
     private void end(Kind kind) {
         ended = true;
         source.setInterest(SelectionKey.OP_READ, false);
-        enqueue(new Chunk(kind, ByteBuffer.allocate(0), nextRelease()));
+        sourceEnd = kind;
+        queueEndIfDue();
         flush();
     }
 
+    private void queueEndIfDue() {
+        if (sourceEnd != null && intercepted == 0 && !endQueued) {
+            enqueueEnd(sourceEnd);
+        }
+    }
+
+    private void enqueueEnd(Kind kind) {
+        endQueued = true;
+        enqueue(new Chunk(kind, ByteBuffer.allocate(0), nextRelease()));
+    }
+
     private void accept(ByteBuffer bytes) {
-        observer.sent(bytes);
+        if (intercepted == 0 && !observer.intercepts()) {
+            observer.sent(bytes);
+            send(bytes);
+            return;
+        }
+        byte[] copy = new byte[bytes.remaining()];
+        bytes.get(copy);
+        intercepted += copy.length + CHUNK_OVERHEAD;
+        observer.intercepted(new InterceptedPiece(copy));
+    }
+
+    private void send(ByteBuffer bytes) {
         link.arrived(bytes.remaining());
         if (queue.isEmpty() && link.isUnimpaired() && destination != null && !writeTo(destination, bytes)) {
             return;
@@ -164,7 +235,7 @@ final class Pipe {
     }
 
     private boolean full() {
-        return queued >= CAPACITY;
+        return queued + intercepted >= CAPACITY;
     }
 
     /** Delivers all data that is due. */

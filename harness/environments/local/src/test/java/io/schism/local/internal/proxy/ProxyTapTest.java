@@ -1,6 +1,7 @@
 package io.schism.local.internal.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.internal.tap.Tappable;
 import io.schism.nemesis.control.Link;
@@ -8,6 +9,7 @@ import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,6 +23,8 @@ final class ProxyTapTest implements Tappable.Tap {
     private static final String ESTABLISHED = "HTTP/1.1 200 Connection established\r\n\r\n";
 
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Tappable.Piece> pieces = new LinkedBlockingQueue<>();
+    private volatile boolean intercepting;
 
     @Override
     public Tappable.Flow connecting(Node client, Node server) {
@@ -36,6 +40,16 @@ final class ProxyTapTest implements Tappable.Tap {
             }
 
             @Override
+            public boolean intercepts() {
+                return intercepting;
+            }
+
+            @Override
+            public void intercepted(Tappable.Piece piece) {
+                pieces.add(piece);
+            }
+
+            @Override
             public void delivering(long total) {
                 if (total > 0) {
                     seen.add(server + " gets " + total);
@@ -44,15 +58,65 @@ final class ProxyTapTest implements Tappable.Tap {
         };
     }
 
+    private Socket connect(ProxyFixture wire) throws IOException {
+        wire.proxy.tap(this);
+        wire.pair();
+        Socket client = wire.connect(wire.forwardA);
+        ProxyFixture.write(client, "CONNECT b.peer:2380 HTTP/1.1\r\n\r\n");
+        assertThat(ProxyFixture.read(client, ESTABLISHED.length())).isEqualTo(ESTABLISHED);
+        return client;
+    }
+
+    private Tappable.Piece intercept(Socket sender, String text) throws IOException, InterruptedException {
+        ProxyFixture.write(sender, text);
+        return pieces.take();
+    }
+
+    @Test
+    void deliversInterceptedPiecesAsTheyAreHandedBackAndThenTheEndOfTheStream()
+            throws IOException, InterruptedException {
+        try (ProxyFixture wire = new ProxyFixture()) {
+            Socket client = connect(wire);
+            Socket server = wire.accept();
+            intercepting = true;
+            Tappable.Piece first = intercept(client, "1");
+            intercepting = false;
+            Tappable.Piece second = intercept(client, "2");
+            Tappable.Piece third = intercept(client, "3");
+            client.shutdownOutput();
+
+            third.forward();
+            assertThat(ProxyFixture.read(server, 1)).isEqualTo("3");
+            second.discard();
+            first.forward();
+
+            assertThat(server.getInputStream().readAllBytes()).asString().isEqualTo("1");
+        }
+    }
+
+    @Test
+    void deliversNothingAfterAPieceThatResetTheConnection() throws IOException, InterruptedException {
+        try (ProxyFixture wire = new ProxyFixture()) {
+            Socket client = connect(wire);
+            Socket server = wire.accept();
+            intercepting = true;
+            Tappable.Piece first = intercept(client, "1");
+            Tappable.Piece second = intercept(client, "2");
+
+            first.resetConnection();
+            second.forward();
+
+            assertThatThrownBy(server.getInputStream()::read).isInstanceOf(SocketException.class);
+            assertThatThrownBy(client.getInputStream()::read).isInstanceOf(SocketException.class);
+            assertThat(seen).isEmpty();
+        }
+    }
+
     @Test
     void showsOnlyPeerBytesAndDeliversThemAfterTheHeal() throws IOException, InterruptedException {
         try (ProxyFixture wire = new ProxyFixture()) {
-            wire.proxy.tap(this);
-            wire.pair();
-            Socket client = wire.connect(wire.forwardA);
-            ProxyFixture.write(client, "CONNECT b.peer:2380 HTTP/1.1\r\n\r\n");
+            Socket client = connect(wire);
             Socket server = wire.accept();
-            assertThat(ProxyFixture.read(client, ESTABLISHED.length())).isEqualTo(ESTABLISHED);
 
             try (var partition =
                     wire.proxy.impair(new LinkImpairment.Drop(), List.of(new Link(ProxyFixture.A, ProxyFixture.B)))) {

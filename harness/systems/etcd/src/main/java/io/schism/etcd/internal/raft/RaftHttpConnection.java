@@ -22,6 +22,7 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     /** The entries that the current compact append still lacks, or -1 between appends. */
     private long missingEntries = -1;
 
+    /** Whether the response is the stream of messages that each stand alone, unlike compact appends. */
+    private boolean messageStream;
+
+    private boolean separable;
+
     private static final class Half {
         final EmbeddedChannel http;
 
@@ -61,6 +67,10 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
             http = new EmbeddedChannel(codec);
             // Heap buffers need no release when a connection breaks in the middle of a frame.
             http.config().setAllocator(HEAP);
+        }
+
+        boolean betweenMessages() {
+            return body != null && body.isEmpty();
         }
     }
 
@@ -81,10 +91,18 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
         decode(response, bytes);
     }
 
+    @Override
+    public boolean lastPieceIsSeparable() {
+        return separable;
+    }
+
     private void decode(Half half, byte[] bytes) throws IOException {
+        separable = false;
         if (half.skipped) {
             return;
         }
+        boolean startsMessage = half.betweenMessages();
+        long chunkBytes = 0;
         half.http.writeInbound(Unpooled.wrappedBuffer(bytes));
         for (HttpObject part = half.http.readInbound(); part != null; part = half.http.readInbound()) {
             try {
@@ -95,6 +113,7 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
                 } else if (part instanceof HttpResponse head) {
                     half.skipped = !head.status().equals(HttpResponseStatus.OK);
                 } else if (part instanceof HttpContent content && half.body != null && !half.skipped) {
+                    chunkBytes += chunkLength(content.content().readableBytes());
                     half.body.add(content.content().nioBuffer());
                 }
             } catch (NumberFormatException e) {
@@ -103,6 +122,16 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
                 ReferenceCountUtil.release(part);
             }
         }
+        boolean wholeChunks = chunkBytes > 0
+                && chunkBytes == bytes.length
+                && HexFormat.isHexDigit(bytes[0])
+                && bytes[bytes.length - 1] == '\n';
+        separable = messageStream && wholeChunks && startsMessage && half.betweenMessages();
+    }
+
+    /** Returns the length of an HTTP chunk: its size in hexadecimal and its data, each followed by CRLF. */
+    private static int chunkLength(int dataBytes) {
+        return Integer.toHexString(dataBytes).length() + dataBytes + 4;
     }
 
     private void route(HttpRequest head) throws IOException {
@@ -122,6 +151,7 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
             request.body = new FrameBuffer(bytes -> posted(bytes, prefixed(bytes)));
         } else if (path.startsWith("/raft/stream/message/")) {
             response.body = new FrameBuffer(this::streamed);
+            messageStream = true;
         } else if (path.startsWith("/raft/stream/msgapp/")) {
             response.body = new FrameBuffer(bytes -> missingEntries < 0 ? append(bytes) : compactPart(bytes));
         } else if (path.startsWith("/raft/") && !path.startsWith("/raft/probing")) {

@@ -82,15 +82,57 @@ final class EtcdDecoderTest {
         return concat(record.length, new byte[6], padding == 0 ? 0 : 0x80 | padding, record, new byte[padding]);
     }
 
-    private Sink response(String path) throws IOException {
+    private static byte[] chunk(byte[] data) {
+        return concat(Integer.toHexString(data.length) + "\r\n", data, "\r\n");
+    }
+
+    private RaftProtocol.ConnectionDecoder stream(String path) throws IOException {
         RaftProtocol.ConnectionDecoder connection = new EtcdDecoder().connection(N1, N2, messages::add);
         connection.fromClient(concat("GET " + path + " HTTP/1.1\r\nX-Server-From: 11\r\nX-Raft-To: 22\r\n\r\n"));
+        return connection;
+    }
+
+    /** Returns for each piece of a stream's body whether it is separable. */
+    private List<Boolean> separable(String path, byte[]... pieces) throws IOException {
+        RaftProtocol.ConnectionDecoder connection = stream(path);
+        connection.fromServer(concat("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"));
+        List<Boolean> separable = new ArrayList<>();
+        for (byte[] piece : pieces) {
+            connection.fromServer(piece);
+            separable.add(connection.lastPieceIsSeparable());
+        }
+        return separable;
+    }
+
+    private Sink response(String path) throws IOException {
+        RaftProtocol.ConnectionDecoder connection = stream(path);
         return (offset, piece) -> connection.fromServer(piece);
     }
 
     private Sink request() {
         RaftProtocol.ConnectionDecoder connection = new EtcdDecoder().connection(N1, N2, messages::add);
         return (offset, piece) -> connection.fromClient(piece);
+    }
+
+    @Test
+    void separatesOnlyWholeChunksOfWholeMessagesOnTheMessageStream() throws IOException {
+        String path = "/raft/stream/message/11";
+        byte[] message = prefixed(VOTE);
+        byte[] whole = chunk(message);
+        byte[] head = chunk(Arrays.copyOf(message, 5));
+        byte[] tail = chunk(Arrays.copyOfRange(message, 5, message.length));
+        assertThat(separable(path, whole, concat(whole, whole), concat(head, tail), head, tail, whole))
+                .containsExactly(true, true, true, false, false, true);
+
+        for (int cut = 1; cut < whole.length; cut++) {
+            byte[] start = Arrays.copyOf(whole, cut);
+            byte[] rest = Arrays.copyOfRange(whole, cut, whole.length);
+            assertThat(separable(path, start, concat(rest, start), rest, whole))
+                    .as("cut after %s bytes", cut)
+                    .containsExactly(false, false, false, true);
+        }
+        assertThat(separable("/raft/stream/msgapp/11", chunk(concat(2, message))))
+                .containsExactly(false);
     }
 
     @ParameterizedTest

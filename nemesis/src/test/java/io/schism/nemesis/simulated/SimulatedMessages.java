@@ -1,0 +1,35 @@
+package io.schism.nemesis.simulated;
+
+import io.schism.nemesis.control.MessageControl;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Shows the messages that a test sends to the latest interceptor. */
+public final class SimulatedMessages implements MessageControl {
+    private final List<Interceptor> interceptors = new CopyOnWriteArrayList<>();
+
+    @Override
+    public Optional<String> unsupportedReason() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Interception intercept(Interceptor interceptor) {
+        interceptors.add(interceptor);
+        return () -> interceptors.remove(interceptor);
+    }
+
+    /** Sends a message, and returns its fate. */
+    public CompletableFuture<Fate> send(Message message) {
+        return interceptors.stream()
+                .reduce((earlier, later) -> later)
+                .map(interceptor -> interceptor.decide(message))
+                .orElse(CompletableFuture.completedFuture(Fate.DELIVER));
+    }
+
+    boolean clean() {
+        return interceptors.isEmpty();
+    }
+}
