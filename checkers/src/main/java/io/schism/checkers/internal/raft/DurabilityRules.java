@@ -99,10 +99,9 @@ final class DurabilityRules {
                 && vote != null
                 && incarnationOf(vote) < member.incarnation
                 && tally.violated(RaftRule.VOTE_SURVIVES_RESTART, !state.vote().isEmpty())) {
-            boolean lostPower = member.powerLoss != null && member.powerLoss.position() > vote.position();
             tally.report(
                     RaftRule.VOTE_SURVIVES_RESTART,
-                    lostPower ? Circumstance.POWER_LOSS : Circumstance.ANY,
+                    member.lostPowerAfter(vote) ? Circumstance.POWER_LOSS : Circumstance.ANY,
                     "%s voted for %s in term %s before its restart, and had no vote in that term after it"
                             .formatted(write.member(), ElectionRules.candidate(vote.message()), state.term()),
                     cite(vote).cite(member.powerLoss).cite(member.start).cite(traced));
@@ -159,7 +158,14 @@ final class DurabilityRules {
     }
 
     private boolean unsynced(RaftRule rule, MemberState member, Predicate<Content> needed) {
-        return member.disk.observed() && tally.violated(rule, needed.test(member.disk.synced));
+        if (!member.disk.observed() || !tally.violated(rule, needed.test(member.disk.synced))) {
+            return false;
+        }
+        boolean excused = needed.test(member.disk.possiblyDurable);
+        if (excused) {
+            tally.excuse();
+        }
+        return !excused;
     }
 
     private void report(

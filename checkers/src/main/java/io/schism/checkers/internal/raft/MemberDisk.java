@@ -20,6 +20,12 @@ final class MemberDisk {
     /** All that was unsynced at a restart, and may have been read back from the page cache. */
     final Content recovered = new Content();
 
+    /**
+     * All that may be durable without a sync: it was unsynced at a power failure, which does not show what survived, or
+     * its file is no longer tracked. An entry that the member writes again did not survive.
+     */
+    final Content possiblyDurable = new Content();
+
     @Nullable Traced lastWrite;
 
     @Nullable Traced lastSync;
@@ -69,6 +75,10 @@ final class MemberDisk {
             }
         }
 
+        private void removeFrom(LogEntry entry) {
+            lastIndexByTerm.computeIfPresent(entry.term(), (entryTerm, last) -> Math.min(last, entry.index() - 1));
+        }
+
         private void addVote(long voteTerm, String candidate) {
             if (voteTerm > term) {
                 term = voteTerm;
@@ -93,14 +103,17 @@ final class MemberDisk {
     void write(Traced traced, Written write) {
         lastWrite = traced;
         Content content = unsynced.computeIfAbsent(write.file(), file -> new Content());
-        write.entries().forEach(entry -> content.addEntry(entry.term(), entry.index()));
+        for (LogEntry entry : write.entries()) {
+            content.addEntry(entry.term(), entry.index());
+            possiblyDurable.removeFrom(entry);
+        }
         content.addSnapshot(write.snapshot());
         HardState state = write.state();
         if (state != null) {
             content.addVote(state.term(), state.vote());
         }
         if (unsynced.size() > MAX_UNSYNCED_FILES) {
-            synced.addAll(unsynced.pollFirstEntry().getValue());
+            possiblyDurable.addAll(unsynced.pollFirstEntry().getValue());
         }
     }
 
@@ -112,9 +125,8 @@ final class MemberDisk {
         }
     }
 
-    /** Which writes survived is not visible, so all of them count as durable. */
     void losePower() {
-        unsynced.values().forEach(synced::addAll);
+        unsynced.values().forEach(possiblyDurable::addAll);
         unsynced.clear();
     }
 
@@ -152,7 +164,7 @@ final class MemberDisk {
 
     /** Returns whether the member's log has reached the index before, with entries of another term. */
     boolean replaces(long entryTerm, long index) {
-        return Stream.concat(Stream.of(synced), unsynced.values().stream())
+        return Stream.concat(Stream.of(synced, possiblyDurable), unsynced.values().stream())
                 .anyMatch(content -> content.hasOtherEntry(entryTerm, index));
     }
 }

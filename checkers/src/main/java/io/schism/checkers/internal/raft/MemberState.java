@@ -35,14 +35,16 @@ final class MemberState {
         return incarnationOf(sent) > loss.incarnation();
     }
 
+    boolean lostPowerAfter(Traced event) {
+        return powerLoss != null && powerLoss.position() > event.position();
+    }
+
     /** Returns the circumstance in which a later message contradicts an earlier one. */
     Circumstance forgot(Traced earlier, Traced later) {
         if (earlier.message().rejected()) {
             return Circumstance.REJECTION;
         }
-        return powerLoss != null
-                        && powerLoss.position() > earlier.position()
-                        && incarnationOf(later) > incarnationOf(earlier)
+        return lostPowerAfter(earlier) && incarnationOf(later) > incarnationOf(earlier)
                 ? Circumstance.POWER_LOSS
                 : Circumstance.ANY;
     }

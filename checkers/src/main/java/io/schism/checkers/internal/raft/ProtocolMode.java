@@ -9,10 +9,17 @@ public enum ProtocolMode {
     OFF,
     /** Violations and gaps are shown, but leave the verdict alone. */
     ADVISORY,
-    /** A violation is invalid, unless it is a known deviation. A gap is unknown. */
+    /** A violation is invalid, unless it is a known deviation. What cannot be checked is shown. The default. */
+    AUTO,
+    /** Like {@link #AUTO}, but a gap is unknown. */
     ENFORCE,
     /** Like {@link #ENFORCE}, but known deviations are invalid too. */
     STRICT;
+
+    /** Returns whether a run whose protocol was not checked from start to end cannot be valid. */
+    public boolean requiresCheck() {
+        return this == ENFORCE || this == STRICT;
+    }
 
     /** Returns the value of {@code --protocol}. */
     public String id() {
@@ -29,6 +36,6 @@ public enum ProtocolMode {
                 .filter(mode -> mode.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "--protocol (" + id + ") must be off, advisory, enforce or strict"));
+                        "--protocol (" + id + ") must be off, advisory, auto, enforce or strict"));
     }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param elections the number of elections that produced a leader
  * @param cases how often each rule was applied, by id
+ * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
  * @param findings the broken rules, in the order of their first violations
  * @param notChecked why the trace, or a part of it, was not checked
  */
@@ -25,6 +26,7 @@ public record ProtocolReport(
         long elections,
         long restarts,
         Map<String, Long> cases,
+        long excused,
         List<Finding> findings,
         List<String> notChecked) {
     /** The name of the result. */
@@ -59,7 +61,7 @@ public record ProtocolReport(
 
         /** Returns whether the finding makes a run invalid. */
         public boolean fails(ProtocolMode mode) {
-            return mode == ProtocolMode.STRICT || (mode == ProtocolMode.ENFORCE && deviation.isEmpty());
+            return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && deviation.isEmpty());
         }
 
         private Evidence evidence() {
@@ -81,7 +83,7 @@ public record ProtocolReport(
 
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
-        return new ProtocolReport(0, 0, 0, 0, Map.of(), List.of(), List.of(reason));
+        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(reason));
     }
 
     /** Returns the mode that a {@link #result} was created with. */
@@ -105,10 +107,10 @@ public record ProtocolReport(
                     .withDetails(new CheckResult.Counts(counts))
                     .withDetails(new CheckResult.FirstViolation(failures.get(0).time()));
         }
-        return mode == ProtocolMode.ADVISORY
-                ? result
-                : result.withUnchecked(
-                        notChecked.stream().map(gap -> "not checked: " + gap).toList());
+        return mode.requiresCheck()
+                ? result.withUnchecked(
+                        notChecked.stream().map(gap -> "not checked: " + gap).toList())
+                : result;
     }
 
     /** Describes a result that does not fail the run. */
@@ -118,11 +120,12 @@ public record ProtocolReport(
                 .filter(finding -> finding.deviation().isEmpty())
                 .findFirst();
         if (alarm.isPresent()) {
-            parts.add(alarm.get().describe() + " This is advisory; --protocol enforce makes the run invalid");
+            parts.add(alarm.get().describe() + " With --protocol advisory, this leaves the verdict alone");
         } else if (elections > 0) {
             parts.add((findings.isEmpty() ? "no violation in " : "no new violation in ")
                     + Formats.count(messages, "message") + ", " + Formats.count(elections, "election")
-                    + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync")));
+                    + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync"))
+                    + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused"));
         }
         List<String> known = findings.stream()
                 .flatMap(finding -> finding.deviation().stream())

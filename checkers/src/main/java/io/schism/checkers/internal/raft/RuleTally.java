@@ -26,6 +26,7 @@ final class RuleTally {
     private final List<String> gaps = new ArrayList<>();
     private List<Deviation> deviations = List.of();
     private boolean suspended;
+    private long excused;
 
     private record Key(RaftRule rule, Optional<String> deviation) {}
 
@@ -71,6 +72,15 @@ final class RuleTally {
     boolean violated(RaftRule rule, boolean holds) {
         cases[rule.ordinal()]++;
         return !holds && !suspended;
+    }
+
+    /** Counts a case that is not reported, because the data may have been durable without a sync. */
+    void excuse() {
+        excused++;
+    }
+
+    long excused() {
+        return excused;
     }
 
     void report(RaftRule rule, String message, Proof proof) {

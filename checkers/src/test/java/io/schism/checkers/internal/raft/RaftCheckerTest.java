@@ -199,12 +199,27 @@ final class RaftCheckerTest {
     }
 
     @Test
-    void writeThatSurvivedAPowerFailureIsDurable() {
-        withUnsyncedEntry(Circumstance.RECOVERED)
+    void countsAWriteThatMayHaveSurvivedAPowerFailureAsExcused() {
+        RaftScript trace = withUnsyncedEntry(Circumstance.RECOVERED)
                 .add(new PowerLost(0, "b"))
                 .start("b")
-                .send(ack("b", "a", 1, 2))
-                .assertClean();
+                .send(ack("b", "a", 1, 2));
+
+        trace.assertClean();
+        assertThat(trace.report().excused()).isOne();
+        assertThat(trace.report().result(ProtocolMode.AUTO).reason()).contains("1 case excused");
+    }
+
+    @Test
+    void powerFailureDoesNotExcuseAnEntryThatIsWrittenAgain() {
+        RaftScript trace = withUnsyncedEntry(Circumstance.RECOVERED)
+                .add(new PowerLost(0, "b"))
+                .start("b")
+                .write("b", entry(1, 2))
+                .send(ack("b", "a", 1, 2));
+
+        assertThat(trace.broken()).containsExactly("ack-synced");
+        assertThat(trace.report().excused()).isZero();
     }
 
     @Test
@@ -249,18 +264,19 @@ final class RaftCheckerTest {
 
     @Test
     void modeDecidesTheVerdict() {
-        assertThat(verdicts(script)).containsExactly(Verdict.VALID, Verdict.VALID, Verdict.VALID);
+        assertThat(verdicts(script)).containsExactly(Verdict.VALID, Verdict.VALID, Verdict.VALID, Verdict.VALID);
         assertThat(verdicts(script.add(new Gap(0, "overload"))))
-                .containsExactly(Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
-        assertThat(verdicts(new RaftScript())).containsExactly(Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
+                .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
+        assertThat(verdicts(new RaftScript()))
+                .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
         assertThat(verdicts(RaftRulesTest.script(RaftRule.ACK_SYNCED, true)))
-                .containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID);
+                .containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID, Verdict.INVALID);
         assertThat(verdicts(withUnsyncedEntry(Circumstance.ANY).send(ack("b", "a", 1, 2))))
-                .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.INVALID);
+                .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.VALID, Verdict.INVALID);
     }
 
     private static List<Verdict> verdicts(RaftScript trace) {
-        return Stream.of(ProtocolMode.ADVISORY, ProtocolMode.ENFORCE, ProtocolMode.STRICT)
+        return Stream.of(ProtocolMode.ADVISORY, ProtocolMode.AUTO, ProtocolMode.ENFORCE, ProtocolMode.STRICT)
                 .map(mode -> trace.report().result(mode).verdict())
                 .toList();
     }

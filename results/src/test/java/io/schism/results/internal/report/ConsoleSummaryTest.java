@@ -144,7 +144,7 @@ class ConsoleSummaryTest {
                 .anyMatch(line -> line.startsWith("raft    no new violation"));
 
         findings.add(finding(Optional.empty()));
-        assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol enforce");
+        assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
     }
 
     private static Finding finding(Optional<String> deviation) {
@@ -153,7 +153,7 @@ class ConsoleSummaryTest {
     }
 
     private static String summaryWith(List<Finding> findings) {
-        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), findings, List.of());
+        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of());
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));

@@ -65,7 +65,7 @@ public final class ProtocolExtension implements RunExtension {
         if (mode == ProtocolMode.OFF) {
             return;
         }
-        boolean expected = run.system() instanceof RaftProtocol || mode != ProtocolMode.ADVISORY;
+        boolean expected = run.system() instanceof RaftProtocol || mode.requiresCheck();
         if (expected) {
             addResult(run);
         }

@@ -268,9 +268,9 @@ public final class RunOptions {
             names = "--protocol",
             paramLabel = "MODE",
             description =
-                    "Check Raft's rules on peer messages and fsyncs: off, advisory (default), enforce, or strict, "
-                            + "which also fails on known deviations.")
-    private String protocol = ProtocolMode.ADVISORY.id();
+                    "Check Raft's rules on peer messages and fsyncs: off, advisory, auto (default; a violation fails the run), "
+                            + "enforce (so does a gap in the check), or strict (so does a known deviation).")
+    private String protocol = ProtocolMode.AUTO.id();
 
     @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");

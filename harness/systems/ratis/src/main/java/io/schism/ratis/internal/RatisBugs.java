@@ -149,7 +149,7 @@ final class RatisBugs {
 
     private static KnownBugs.Recognizable deviation(String name) {
         return new KnownBugs.Recognizable(
-                name, Signature.of(Symptom.deviation(name), Map.of()).seenIn("3.3.0"), "run with --protocol enforce");
+                name, Signature.of(Symptom.deviation(name), Map.of()).seenIn("3.3.0"), "leave out --protocol strict");
     }
 
     private static KnownBug.Builder entry(String name, String software, String fault) {
